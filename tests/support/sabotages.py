@@ -423,7 +423,8 @@ TABLE = [
         "monitor",
         20,
         lambda at: at.world.sql(
-            "alter table monitor.awaited drop column helped_at; delete from monitor.schema_migrations where name ~ '^0002'"
+            "drop view monitor.recent_videos; drop function monitor.events_between, monitor.signs_of;"
+            " delete from monitor.schema_migrations where name ~ '^0002'"
         ),
         lambda at: at.ctl("migrate"),
         is_alert=False,

@@ -25,7 +25,7 @@ std::optional<std::pair<std::string_view, std::string_view>> cut(std::string_vie
     return std::pair(text.substr(0, at), text.substr(at + mark.size()));
 }
 
-constexpr form file_form{"0001_create_users.sql", [](std::string_view text) {
+constexpr form file_form{"0001_users.sql", [](std::string_view text) {
                              const auto parts = cut(text, "_");
                              return parts && parts->first.size() == 4 &&
                                     consists_of(parts->first, "0123456789") &&

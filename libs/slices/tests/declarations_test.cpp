@@ -35,7 +35,7 @@ TEST_CASE("the built-in migrations come first, in the first schema and only ther
         INFO(s.service);
         REQUIRE_FALSE(s.migrations.empty());
         CHECK(s.migrations[0].schema == s.schemas[0]);
-        CHECK(s.migrations[0].name == "0000_create_messaging.sql");
+        CHECK(s.migrations[0].name == "0000_call_budgets.sql");
         CHECK(std::all_of(s.migrations.begin(), s.migrations.end(),
             [&](const auto& m) { return !m.name.starts_with("0000") || m.schema == s.schemas[0]; }));
         for (std::size_t i = 1; i < s.migrations.size(); ++i)
@@ -47,9 +47,9 @@ TEST_CASE("the built-in migrations come first, in the first schema and only ther
 TEST_CASE("migrations reach the program byte for byte")
 {
     const auto sql = slices::all().front().migrations.front().sql;
-    CHECK(sql.starts_with("-- What every daemon needs"));
-    CHECK(sql.find("create table outbox (") != std::string::npos);
-    CHECK(sql.ends_with(");\n"));
+    CHECK(sql.starts_with("-- All instances together"));
+    CHECK(sql.find("create table call_budgets (") != std::string::npos);
+    CHECK(sql.ends_with("$$;\n"));
 }
 
 TEST_CASE("each queue's binding is published by somebody, each view read belongs to somebody")

@@ -93,8 +93,6 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return in_slices(db, [](db::transaction& tx) { return remind_of_ends(tx, in_one_transaction); });
     });
     daemon.every(10min, "tell-sellers", [&db]() -> async::task<void> { co_await db.transact(tell_of_days); });
-    daemon.every(
-        10min, "missed-sales", [&db]() -> async::task<void> { co_await db.transact(tell_of_missed_orders); });
     daemon.every(1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_tries); });
     daemon.every(
         1h, "purge-lookups", [&db]() -> async::task<void> { co_await db.autocommit(purge_gift_lookups); });

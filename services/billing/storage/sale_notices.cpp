@@ -54,17 +54,6 @@ constexpr db::statement delete_notices_of_left{"billing.forget_notices_of_who_le
     delete from billing.sale_notices n
     where not exists (select from accounts.v_notice_settings s where s.user_id = n.user_id))"};
 
-constexpr db::statement mark_told{
-    "billing.note_seller_told", "update billing.orders set seller_told = true where order_id = $1"};
-
-constexpr db::statement take_missed{"billing.take_missed_sales", R"(
-    update billing.orders set seller_told = true where order_id = any (array(
-        select order_id from billing.orders o join billing.sale_notices n using (seller_id)
-        where n.how = 'each' and o.paid_at > greatest(n.told_until, now() - interval '7 days')
-          and o.given_by is null and not o.seller_told
-        for no key update of o skip locked))
-    returning order_id)"};
-
 std::string total_of(const pqxx::row& r)
 {
     const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
@@ -104,14 +93,7 @@ void tell_of_order(db::transaction& tx, const base::uuid& order_id, const events
                 {"number", std::to_string(db::get<std::int64_t>(r, "number"))}});
         n.leads_to(path, say("To the order"));
         outbox::add(tx, "billing", n, because);
-        tx.exec(mark_told, order_id);
     }
-}
-
-void tell_of_missed_orders(db::transaction& tx)
-{
-    for (const auto& order_id : db::column<base::uuid>(tx.exec(take_missed), "order_id"))
-        tell_of_order(tx, order_id, {});
 }
 
 void tell_of_days(db::transaction& tx)

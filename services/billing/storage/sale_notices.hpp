@@ -19,11 +19,6 @@ void want_notices(
 // notified twice.
 void tell_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because);
 
-// Tells of the orders that a billing of the version before has paid: that one wrote the notice from the queue billing.sales,
-// which an upgrade deletes. Where it did write the notice, the second one has the same fact, and telegram-bot drops it.
-// Temporary until 0.3.0: orders.seller_told and the timer "missed-sales" go with it.
-void tell_of_missed_orders(db::transaction& tx);
-
 // Those who want it once a day hear in the evening, where they live, what was paid since the day before. Whoever has left is forgotten.
 void tell_of_days(db::transaction& tx);
 

@@ -443,13 +443,6 @@ TEST_CASE("who runs a shop hears of each paid order, or of all of them in the ev
     wants("each");
     pays();
     CHECK(told() == "1");
-    o.write(tell_of_missed_orders); // neither the order from before the wish, nor the one that was told
-    CHECK(told() == "1");
-    o.sql("delete from billing.outbox");
-    o.sql("update billing.orders set seller_told = false"); // as the version before leaves them
-    o.write(tell_of_missed_orders);
-    o.write(tell_of_missed_orders);
-    CHECK(told() == "1");
     wants("daily");
     pays();
     CHECK(told() == "1");

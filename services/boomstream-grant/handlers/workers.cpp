@@ -203,14 +203,10 @@ async::task<void> workers::move_old_codes()
 {
     if (settings_.moves_at_once == 0)
         co_return;
-    auto name = [this](db::transaction& tx) { return name_old_codes(tx, keys_); };
     auto find = [this](db::transaction& tx) { return find_shared_codes(tx, keys_); };
     auto move = [this](db::transaction& tx) { move_codes(tx, keys_, settings_.moves_at_once); };
     if (steady::now() >= next_search_) {
-        bool more = true;
-        while (more && !stopping_)
-            more = co_await db_.transact(name);
-        more = co_await db_.transact(find);
+        const bool more = co_await db_.transact(find);
         next_search_ = steady::now();
         if (!more)
             next_search_ += searches_apart;

@@ -3,7 +3,6 @@
 #include "coursegate/log/log.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/project_codes.hpp"
-#include "storage/sealed.hpp"
 
 #include <map>
 
@@ -13,16 +12,7 @@ using db::get;
 
 namespace {
 
-constexpr int named_at_once = 1000;
 constexpr int students_at_once = 500;
-
-constexpr db::statement select_unnamed{"access.select_codes_without_name", R"(
-    select buyer_id, hash_box from buyers where hash_hmac is null and hash_box is not null and state <> 'gone'
-    order by buyer_id limit $1 for update skip locked)"};
-
-constexpr db::statement name_codes{"access.name_codes", R"(
-    update buyers b set hash_hmac = t.hmac from unnest($1::uuid[], $2::bytea[]) as t (buyer_id, hmac)
-    where b.buyer_id = t.buyer_id)"};
 
 constexpr db::statement select_shared{"access.select_shared_codes", R"(
     select b.user_id, b.hash_hmac from buyers b
@@ -124,22 +114,6 @@ std::set<base::uuid> free_ones(db::transaction& tx, const std::vector<base::uuid
 }
 
 } // namespace
-
-bool name_old_codes(db::transaction& tx, const base::keyring& keys)
-{
-    std::vector<base::uuid> ids;
-    std::vector<std::string> hmacs;
-    for (const auto& row : tx.exec(select_unnamed, named_at_once)) {
-        const auto id = get<base::uuid>(row, "buyer_id");
-        const auto code = open_hash(keys, id, db::get_bytes(row, "hash_box"));
-        ids.push_back(id);
-        // A code that can't be decrypted gets a unique HMAC, so it matches no other code.
-        hmacs.push_back(hmac_of_code(keys, code.has_value() ? *code : base::secret(base::to_string(id))));
-    }
-    if (!ids.empty())
-        tx.exec(name_codes, ids, db::byte_arrays(hmacs));
-    return static_cast<int>(ids.size()) == named_at_once;
-}
 
 bool find_shared_codes(db::transaction& tx, const base::keyring& keys)
 {

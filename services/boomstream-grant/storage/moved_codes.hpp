@@ -1,8 +1,6 @@
 // Replaces legacy codes that several Boomstream projects share: the student gets a separate code in each
 // project.
 //
-// Temporary until 2027-06-30: by then every shared code is replaced, unless access.v_findings still has `codes_shared`.
-//
 // Nobody knows whether Boomstream gives one e-mail a second code. So one buyer tries it first, and each one is looked for in Boomstream's
 // list before its code is used. An answer with another code than the one sent ends all of it and tells a person (`codes_shared` in
 // access.v_findings); it begins again, with one buyer, after an operator has paused and resumed writes.
@@ -28,9 +26,6 @@ namespace coursegate::boomstream_grant {
 
 // The reason stored for a successful call whose outcome still counts as unknown.
 inline constexpr const char* read_back_first = "answered, and looked for in the list";
-
-// Fills buyers.hash_hmac for codes that were sealed before that column existed. False: there are no more.
-bool name_old_codes(db::transaction& tx, const base::keyring& keys);
 
 // Finds students whose code several projects know. False: there are no more.
 bool find_shared_codes(db::transaction& tx, const base::keyring& keys);

@@ -1,4 +1,5 @@
 // Each Boomstream project has its own code of a student. Codes of old times, which several projects know, are replaced with care.
+#include "storage/project_codes.hpp"
 #include "storage/sealed.hpp"
 #include "world.hpp"
 
@@ -48,19 +49,20 @@ struct two_authors : world
         co_await until("open", [this] { return outbox("grant_issued") == 4 && quiet(); });
     }
 
-    // As it was before each project had its own.
+    // One code in all projects, as buyers that were taken over may have.
     void share(const base::uuid& user, const std::string& code)
     {
         static constexpr db::statement all{"test.live_buyers",
             "select buyer_id, subscription_code from access.buyers where user_id = $1 and state = 'live'"};
-        static constexpr db::statement set{"test.share_code",
-            "update access.buyers set hash_box = $2, hash_hmac = null where buyer_id = $1"};
+        static constexpr db::statement set{
+            "test.share_code", "update access.buyers set hash_box = $2, hash_hmac = $3 where buyer_id = $1"};
         const auto email = base::to_string(user) + "@example.org";
         stub.words.erase(email);
         owner().transact([&](db::transaction& tx) {
             for (const auto& row : tx.exec(all, user)) {
                 const auto id = db::get<base::uuid>(row, "buyer_id");
-                tx.exec(set, id, db::bytes(seal_hash(keys, id, base::secret(code))));
+                tx.exec(set, id, db::bytes(seal_hash(keys, id, base::secret(code))),
+                    db::bytes(hmac_of_code(keys, base::secret(code))));
                 auto& there = stub.buyers[db::get<std::string>(row, "subscription_code")];
                 auto node =
                     there.extract(codes_of(user, db::get<std::string>(row, "subscription_code")).at(0));

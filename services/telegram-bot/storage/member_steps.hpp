@@ -1,5 +1,5 @@
-// telegram.channel_members as a queue of steps. The rules are SQL: migration 0810 compares members with rights, and
-// 0811 chooses each call and settles it.
+// telegram.channel_members as a queue of steps. The rules are in 0006_channel_members.sql, which compares
+// members with rights, chooses each call and settles it.
 #pragma once
 
 #include "domain/update.hpp"

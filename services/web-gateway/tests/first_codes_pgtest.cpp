@@ -2,12 +2,10 @@
 // by them.
 #include "elsewhere.hpp"
 
+#include "storage/accounts/first_codes.hpp"
 #include "storage/accounts/stepik_notes.hpp"
 
 #include "coursegate/base/encoding.hpp"
-
-#include <fstream>
-#include <iterator>
 
 using namespace coursegate;
 using namespace coursegate::web_gateway;
@@ -66,13 +64,13 @@ struct school : site_with_providers
     }
 };
 
-// What an older system has left: the student's code at Boomstream, which signs in.
-void make_old(
-    running_gateway& g, const std::string& email, const std::string& code, const std::string& more_of_it = {})
+// Gives the account a first code that expires, and the other sign-in methods in `columns`.
+void set_first_code(
+    running_gateway& g, const std::string& id, const std::string& code, const std::string& columns)
 {
-    g.sql("update accounts.users set boom_code_hmac = '\\x" + base::to_hex(g.keys().hmac("boom_code", code)) +
-          "', code_given = true, boom_code_box = '', first_code_hmac = null, first_code_until = null" +
-          more_of_it + " where email = '" + email + "'");
+    const auto hmac = first_code_hmac(g.keys(), base::parse_uuid(id).value(), base::secret(code));
+    g.sql("update accounts.users set first_code_hmac = '\\x" + base::to_hex(hmac) +
+          "', first_code_until = now() + interval '180 days'" + columns + " where id = '" + id + "'");
 }
 
 // Past the helper, which takes a link for whom a code alone does not let in.
@@ -86,30 +84,6 @@ seen_page by_code(school& s, const std::string& code)
 {
     auto b = s.visitor();
     return by_code(b, code);
-}
-
-// Once more, on what make_old has left: what stands between the two in a migration.
-void migrate(running_gateway& g, const std::string& file, const std::string& from, const std::string& to = {})
-{
-    std::ifstream in("services/web-gateway/migrations/accounts/" + file);
-    const std::string all{std::istreambuf_iterator<char>(in), {}};
-    const auto begins = all.find(from);
-    const auto ends = to.empty() ? all.size() : all.find(to);
-    REQUIRE((begins < ends && ends <= all.size()));
-    g.sql("set search_path = accounts; " + all.substr(begins, ends - begins) + "; reset search_path");
-}
-
-void migrate(running_gateway& g)
-{
-    migrate(g, "0090_give_first_codes.sql", "update users set first_code_hmac");
-    migrate(
-        g, "0130_let_nobody_in_by_a_noted_telegram_number.sql", "with recursive", "create or replace view");
-}
-
-void audit(running_gateway& g, const std::string& what, const std::string& user, const std::string& after)
-{
-    g.sql("insert into accounts.audit_log (who, what, target, after, request_id) values ('x', '" + what +
-          "', 'user/" + user + "', '" + after + "', 'x')");
 }
 
 } // namespace
@@ -208,32 +182,24 @@ TEST_CASE("a code alone opens no account with a role, nor one that shows courses
     }
 }
 
-TEST_CASE("after the move everybody of the old state has a way in, and nobody two")
+TEST_CASE("a first code works only for accounts without another proved sign-in method")
 {
     school s;
     const std::map<std::string, std::string> kinds{{"only-code", ""}, {"google", ", google_sub = 'g-1'"},
         {"stepik", ", stepik_user_id = 901, stepik_proved_at = now()"},
-        {"stepik-noted", ", stepik_user_id = 902"}, {"telegram", ", telegram_id = 71"},
-        {"telegram-merged", ", telegram_id = 73"}, {"telegram-noted", ", telegram_id = 72"},
-        {"telegram-noted-used", ", telegram_id = 74"}, {"password", ""}};
+        {"stepik-noted", ", stepik_user_id = 902"},
+        {"telegram", ", telegram_id = 71, telegram_proved_at = now()"},
+        {"telegram-merged", ", telegram_id = 73, telegram_proved_at = now()"},
+        {"telegram-noted", ", telegram_id = 72"}, {"telegram-noted-used", ", telegram_id = 74"},
+        {"password", ""}};
     int number = 0;
     for (const auto& [kind, is] : kinds) {
         const auto email = kind + "@example.org";
         const auto id = s.make(email, "12345678" + std::to_string(++number));
-        make_old(s.g, email, "22345678" + std::to_string(number), is);
+        set_first_code(s.g, id, "22345678" + std::to_string(number), is);
         if (kind == "password")
             s.g.sql("insert into accounts.password_hashes (user_id, hash) values ('" + id + "', 'x')");
-        if (kind == "telegram")
-            audit(s.g, "identity.link", id, R"({"way": "telegram", "subject": "71"})");
-        if (kind == "telegram-merged" || kind == "telegram-noted-used")
-            audit(s.g, "session.start", id, R"({"signed_in_by": "telegram"})");
-        if (kind == "telegram-merged")
-            audit(s.g, "user.merge", id, R"({"from": "user/x", "moves": ["telegram"]})");
     }
-    auto holder = s.visitor(); // of a number that an author once wrote down
-    REQUIRE(holder.sign_in_by_link("telegram-noted-used@example.org").status == 303);
-    s.g.sql("update accounts.sessions set signed_in_by = 'telegram'");
-    migrate(s.g);
     number = 0;
     for (const auto& [kind, is] : kinds) {
         INFO(kind);
@@ -254,7 +220,6 @@ TEST_CASE("after the move everybody of the old state has a way in, and nobody tw
     CHECK(s.sign_in("telegram", b, "73").status == 303);
 
     // Whose number somebody only wrote down comes in once more by what they have, presses a button, and is in by Telegram.
-    CHECK(holder.get("/dashboard").status == 302);
     number = 7; // its place among the codes
     for (const auto* const noted : {"72", "74"}) {
         INFO(noted);

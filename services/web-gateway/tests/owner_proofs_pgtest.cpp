@@ -4,9 +4,6 @@
 
 #include "storage/accounts/stepik_notes.hpp"
 
-#include <fstream>
-#include <iterator>
-
 using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace coursegate::web_gateway::tests;
@@ -463,64 +460,48 @@ TEST_CASE("an author who sits in an account with somebody's address does not kee
     CHECK(s.whose(again) == id);
 }
 
-TEST_CASE(
-    "after addresses were sorted into notes and proofs, the owner of each kind of account still gets in")
+TEST_CASE("an owner can sign in whether the address is only noted, proved or closed")
 {
     rival_authors s;
     struct kind
     {
         std::string name;
         std::string columns;
-        std::string history; // rows of the audit log: what, before, after
         bool by_letter;
     };
-    const std::string by_code = R"(('session.start', null, '{"signed_in_by": "code"}'))";
+    const std::string proved = ", email_proved_at = now()";
+    const std::string closed = ", email_closed_at = now()";
     const std::vector<kind> kinds{
-        {"never-came", "", "", true},
-        {"code", "", by_code, true},
-        {"shared", ", stepik_user_id = 905, stepik_courses = null", by_code, false},
-        {"letter", ", telegram_id = 71, telegram_proved_at = now()",
-            R"(('session.start', null, '{"signed_in_by": "mail_link"}'))", true},
-        {"own-address", ", telegram_id = 72, telegram_proved_at = now()",
-            R"(('user.change', '{"email": "old@example.org"}', '{"email": "own-address@example.org"}'))",
-            true},
-        {"password-by-letter", ", telegram_id = 73, telegram_proved_at = now()",
-            "('password.set', null, null)", true},
-        {"password", "", by_code + ", ('password.set', null, null)", true},
-        {"google-same", ", google_sub = 'g-same', google_email = email", "", true},
-        {"self-made", ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_proved_at = now()", "",
-            true},
-        {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_proved_at = now()", "", true},
-        {"google", ", google_sub = 'g-bob'", "('identity.link', null, null)", false},
-        {"stepik", ", stepik_user_id = 900, stepik_proved_at = now()", "", false},
-        {"phone", ", telegram_id = 42, telegram_proved_at = now()", "('identity.link', null, null)", false},
+        {"never-came", "", true},
+        {"code", "", true},
+        {"shared", ", stepik_user_id = 905, stepik_courses = null", false},
+        {"telegram", ", telegram_id = 71, telegram_proved_at = now()" + proved, true},
+        {"google-same", ", google_sub = 'g-same', google_email = email" + proved, true},
+        {"self-made",
+            ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_proved_at = now()" + proved, true},
+        {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_proved_at = now()", true},
+        {"google", ", google_sub = 'g-bob'" + closed, false},
+        {"stepik", ", stepik_user_id = 900, stepik_proved_at = now()" + closed, false},
+        {"phone", ", telegram_id = 42, telegram_proved_at = now()" + closed, false},
     };
     std::map<std::string, std::string> ids;
     for (const auto& k : kinds) {
         const auto id = ids[k.name] = s.writes("bob", k.name + "@example.org");
         s.g.sql("update accounts.users set changed_at = now()" + k.columns + " where id = '" + id + "'");
-        if (!k.history.empty())
-            s.g.sql(
-                "insert into accounts.audit_log (who, target, request_id, what, before, after) select 'user/" +
-                id + "', 'user/" + id + "', 'x', what, before::jsonb, after::jsonb from (values " +
-                k.history + ") as h (what, before, after)");
     }
+    s.g.sql("insert into accounts.audit_log (who, target, request_id, what, after)"
+            R"( select 'user/' || id, 'user/' || id, 'x', 'session.start', '{"signed_in_by": "code"}')"
+            " from accounts.users where email = 'shared@example.org'");
     s.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (5, 905), (6, 905);"
             "insert into accounts.user_roles (user_id, role) values ('" +
             ids["role"] + "', 'support')");
-    auto by_old_code = s.visitor();
-    REQUIRE(by_old_code.sign_in("code@example.org", "777777777").status == 303);
-    auto by_old_link = s.visitor();
-    REQUIRE(s.opens(by_old_link, s.bobs_link(ids["stepik"])));
-    s.g.sql("update accounts.sessions set lent_by = null");
+    auto by_code = s.visitor();
+    REQUIRE(by_code.sign_in("code@example.org", "777777777").status == 303);
+    auto by_link = s.visitor();
+    REQUIRE(s.opens(by_link, s.bobs_link(ids["stepik"])));
 
-    std::ifstream in("services/web-gateway/migrations/accounts/0311_sort_addresses_and_sessions.sql");
-    REQUIRE(in);
-    s.g.sql("set search_path = accounts; " + std::string{std::istreambuf_iterator<char>(in), {}} +
-            "; reset search_path");
-
-    CHECK(by_old_code.is_signed_in());
-    CHECK(by_old_link.is_signed_in());
+    CHECK(by_code.is_signed_in());
+    CHECK(by_link.is_signed_in());
     CHECK(s.g.count("accounts.sessions where lent_by = 'user/" + s.bob + "'") == 2);
     for (const auto& k : kinds) {
         INFO(k.name);

@@ -364,18 +364,6 @@ TEST_CASE("a letter that could not be handed over is tried again, by one gateway
     CHECK(m.g.count("accounts.mail_queue where state = 'failed' and secret_box is null") == 1);
 }
 
-TEST_CASE("a letter that a gateway of before writes is sent by a newer one")
-{
-    mailing m;
-    m.g.sql(
-        "insert into accounts.letters (letter_id, user_id, kind, email, language)"
-        " select gen_random_uuid(), id, 'email_taken', email, 'uk' from accounts.users where email = 'anna@example.org'");
-    CHECK(m.g.count("accounts.letters") == 0);
-    const auto due = m.g.take_letter();
-    REQUIRE(due);
-    CHECK(due->kind + " " + due->email + " " + due->language == "email_taken anna@example.org uk");
-}
-
 TEST_CASE("whoever leaves takes the password along")
 {
     mailing m;

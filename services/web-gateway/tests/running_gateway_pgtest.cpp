@@ -223,7 +223,9 @@ struct running_gateway::impl
         std::string script = published_by_others;
         script += keep_views_of_faults;
         const auto& slice = slices::find("web-gateway");
-        for (const auto& view : slice.reads) {
+        auto views = slice.reads;
+        views.emplace_back("access.v_findings"); // read through access.v_faults
+        for (const auto& view : views) {
             const auto schema = view.substr(0, view.find('.'));
             const auto name = view.substr(view.find('.') + 1);
             if (std::string_view(published_by_others).find("fixture." + name + " ") == std::string_view::npos)

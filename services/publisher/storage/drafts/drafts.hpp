@@ -20,7 +20,7 @@ namespace coursegate::publisher {
 inline constexpr std::int64_t tokens_of_a_call = 5'000; // reserved until the provider names the real number
 inline constexpr int most_open_drafts = 4;              // of one author
 
-// What staff may read of a row of `drafts`; migration 0040 explains the columns.
+// What staff may read of a row of `drafts`; 0003_drafts.sql explains the columns.
 struct draft
 {
     base::uuid draft_id{};

@@ -17,7 +17,7 @@
 
 namespace coursegate::publisher {
 
-// A row of `posts`; migration 0001 explains the columns.
+// A row of `posts`; 0001_posts.sql explains the columns.
 struct post
 {
     base::uuid post_id{};

@@ -1,4 +1,4 @@
-// Who may watch a stream, and the viewings that hold the tokens. migrations/stage/0020 and 0021 have the rules.
+// Who may watch a stream, and the viewings that hold the tokens. 0002_viewings.sql has the rules.
 #pragma once
 
 #include "domain/streams/stream.hpp"

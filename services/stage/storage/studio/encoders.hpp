@@ -1,5 +1,5 @@
 // What the origin says about encoders, and what follows for the streams. The rules stand in the migration
-// 0010_follow_encoders.sql. Every function may run twice, and in several instances at once.
+// 0001_streams.sql. Every function may run twice, and in several instances at once.
 #pragma once
 
 #include "domain/studio/origin_answers.hpp"

@@ -53,9 +53,7 @@ bool fits_first_code(
     static const std::string nobodys(32, '\0');
     const auto& expected = kept.empty() ? nobodys : kept;
     const bool is_own = base::equal_in_constant_time(first_code_hmac(keys, user_id, typed), expected);
-    const bool is_from_before =
-        base::equal_in_constant_time(keys.hmac("boom_code", typed.expose()), expected);
-    return !kept.empty() && (is_own || is_from_before);
+    return !kept.empty() && is_own;
 }
 
 std::optional<base::uuid> owner_of_first_code(

@@ -1,0 +1,13 @@
+-- Stored responses: a write that is sent twice with one Idempotency-Key happens once.
+
+create table kept_answers (
+    who text not null, -- one caller's keys never meet another's
+    key text not null,
+    route text not null, -- 'POST /v1/grants'
+    body_hash bytea not null, -- SHA-256 of the request's target and body
+    status integer, -- null only inside the transaction that writes it
+    answer_box bytea, -- sealed: the answer may hold a secret that was made by the write; bound to who and key
+    created_at timestamptz not null default now(),
+    primary key (who, key)
+);
+create index kept_answers_by_age on kept_answers (created_at);

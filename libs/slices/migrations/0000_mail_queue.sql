@@ -1,0 +1,25 @@
+-- An email is stored in the transaction of its cause before the mail server gets it, so a crash loses neither
+-- (libs/mail).
+
+create table mail_queue (
+    letter_id  uuid        primary key,                  -- its Message-ID, too: the same for each try
+    kind       text        not null default '',          -- by which the slice's code knows what to write, and what follows
+    user_id    uuid,                                     -- whom it is for, where that is an account
+    email      text        not null default '',          -- empty: the slice's code knows when it goes out
+    language   text        not null default '',
+    subject    text        not null default '',
+    body       text        not null default '',
+    secret_box bytea,                                    -- what must not be read here, sealed by the slice
+    state      text        not null default 'waiting',
+    due_at     timestamptz not null default now(),       -- the next try, or until when this one may last
+    until      timestamptz,                              -- later nobody needs it
+    tries      integer     not null default 0,
+    unsure_at  timestamptz,                              -- nobody knows whether a try arrived: repeated, it may be there twice
+    problem    text        not null default '',          -- of the last try; no addresses
+    created_at timestamptz not null default now(),
+    -- unsure: the repeated try ended like the first
+    constraint mail_queue_state_known check (state in ('waiting', 'sending', 'sent', 'failed', 'unsure'))
+);
+create index mail_queue_open on mail_queue (due_at) where state in ('waiting', 'sending');
+create index mail_queue_by_user on mail_queue (user_id);
+create index mail_queue_by_age on mail_queue (created_at);

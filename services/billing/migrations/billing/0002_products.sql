@@ -1,0 +1,231 @@
+-- Products, prices and promo codes, and the goods that other slices offer for sale. Amounts are integers in the
+-- currency's minor unit (domain/money.hpp).
+--
+-- The planner inlines rights_in(). Keep it a single select in `language sql`, neither volatile nor strict.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+create table products (
+    product_id uuid primary key,
+    seller_id uuid not null references sellers,
+    title text not null,
+    about text not null default '',
+    term text not null check (term in ('forever', 'days', 'until', 'month', 'year')),
+    days int check (days between 1 and 3650),
+    until timestamptz,
+    state text not null default 'draft' check (state in ('draft', 'on_sale', 'withdrawn')),
+    created_at timestamptz not null default now(),
+    -- Counts only in courses for buyers.
+    by_passing boolean not null default true,
+    most_per_order integer, -- null: ten
+    most_per_person integer, -- null: no limit
+    places int check (places between 0 and 10000), -- null: unlimited
+    shares_places_with uuid references products on delete set null, -- also takes that product's places
+    -- stock_id is random: sellers choose product ids, and could choose the id of somebody else's stock.
+    stock_id uuid not null unique default gen_random_uuid(),
+    listed_by text, -- the slice; null: the seller keeps this product
+    listed_path text,
+    listed_title text, -- of the page at listed_path
+    staff_path text, -- where the listing is edited
+    happens_at timestamptz,
+    is_in_person boolean not null default false,
+    is_restricted boolean not null default false,
+    has_open_amount boolean not null default false, -- the buyer chooses the amount, as for a tip
+    check ((term = 'days') = (days is not null)),
+    check ((term = 'until') = (until is not null)),
+    constraint open_amounts_are_listed check (not has_open_amount or listed_by is not null)
+);
+create index products_by_seller on products (seller_id);
+create index products_that_share on products (shares_places_with) where shares_places_with is not null;
+
+-- What it opens: a course, or some of its modules or lessons.
+create table product_contents (
+    product_id uuid not null references products on delete cascade,
+    course_id bigint not null,
+    module_id bigint,
+    lesson_id bigint,
+    item_id uuid, -- an item of v_goods, instead of lessons
+    check (module_id is null or lesson_id is null),
+    constraint goods_open_no_lessons check (item_id is null or (module_id is null and lesson_id is null)),
+    constraint contents_once unique nulls not distinct (product_id, course_id, module_id, lesson_id, item_id)
+);
+create index product_contents_by_course on product_contents (course_id);
+
+create table prices (
+    product_id uuid not null references products on delete cascade,
+    currency text not null,
+    amount bigint not null,
+    primary key (product_id, currency),
+    constraint prices_amount_check check (amount >= 0)
+);
+
+create table codes (
+    code_id uuid primary key,
+    seller_id uuid not null references sellers,
+    code text not null, -- in capitals
+    percent int check (percent between 1 and 100),
+    amount bigint check (amount > 0),
+    currency text,
+    product_id uuid references products, -- null: for all of the seller's
+    most_uses int check (most_uses > 0), -- null: as many as come
+    most_per_person int not null default 1 check (most_per_person > 0),
+    until timestamptz,
+    taken int not null default 0 check (taken >= 0), -- by orders that are open or paid
+    is_on boolean not null default true,
+    created_at timestamptz not null default now(),
+    unique (seller_id, code),
+    check ((percent is null) <> (amount is null)),
+    check ((amount is null) = (currency is null)),
+    constraint codes_sold_out check (taken <= most_uses)
+);
+
+-- Sellers see how many visitors of a product bought it. The rows identify nobody.
+create table product_views (
+    product_id uuid not null references products on delete cascade,
+    day date not null, -- in UTC
+    views int not null default 1,
+    primary key (product_id, day)
+);
+
+-- Limits the guessing of promo codes, across all instances.
+create table code_tries (
+    user_id uuid primary key,
+    wrong int not null, -- codes within the hour; one that is being looked at counts until it is found right
+    since timestamptz not null default now()
+);
+
+create table product_pages (
+    product_id uuid primary key references products on delete cascade,
+    trailer text not null, -- an https address; empty: none
+    teacher text not null,
+    teacher_about text not null, -- Markdown
+    questions text not null -- a line that ends with "?" is a question; Markdown below it answers
+);
+
+create table product_pictures (
+    product_id uuid not null references products on delete cascade,
+    kind text not null check (kind in ('cover', 'face')),
+    picture_id uuid not null unique, -- new with each upload, so that browsers may keep a picture for ever
+    jpeg bytea not null,
+    primary key (product_id, kind)
+);
+
+-- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
+-- columns).
+create view v_goods as
+    select null::text as slice, null::uuid as item_id, null::bigint as course_id, null::text as title, null::text as path where false;
+
+-- A product with its contents and prices, as parallel arrays.
+create view product_rows as
+    select p.product_id, p.seller_id, p.title, p.about, p.term, p.days, p.until, p.state, p.created_at, c.*, r.*
+    from products p
+    cross join lateral (
+        select coalesce(array_agg(course_id), '{}') as courses, coalesce(array_agg(module_id), '{}') as modules,
+            coalesce(array_agg(lesson_id), '{}') as lessons, coalesce(array_agg(item_id), '{}') as items
+        from (select course_id, coalesce(module_id, 0) as module_id, coalesce(lesson_id, 0) as lesson_id,
+                coalesce(item_id::text, '') as item_id
+            from product_contents where product_id = p.product_id order by 1, 2, 3, 4) o) c
+    cross join lateral (
+        select coalesce(array_agg(currency), '{}') as currencies, coalesce(array_agg(amount), '{}') as amounts
+        from prices where product_id = p.product_id) r;
+
+-- The rights that an order's contents give now. A module gives a row for each of its lessons. Another daemon's goods
+-- give none. Shared by purchases and by new lessons in a bought module, which must give the same rights.
+create function rights_in(contents jsonb)
+returns table (course_id bigint, lesson_id bigint, module_id bigint) language sql stable as $$
+    select c.course_id, coalesce(c.lesson_id, s.lesson_id), c.module_id
+    from jsonb_to_recordset(contents) as c(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid)
+    left join learning.v_structure s on s.course_id = c.course_id and s.module_id = c.module_id and not s.vanished
+    where c.item_id is null and (c.module_id is null or s.lesson_id is not null) $$;
+
+-- How a product opens today, and in which courses by passing. Always one row.
+create function product_opening(of_product uuid) returns table (opens text, by_passing_in bigint[])
+language sql stable as $$
+    select case when count(*) = 0 then 'no_videos' when bool_and(by_rule) then 'by_passing'
+            when bool_or(by_rule) then 'mixed' else 'at_once' end,
+        coalesce(array_agg(distinct course_id) filter (where by_rule), '{}')
+    from (select c.course_id, p.by_passing and s.for_buyers_since is not null as by_rule
+        from billing.products p join billing.product_contents c using (product_id)
+        left join billing.seller_courses s on s.course_id = c.course_id
+        where p.product_id = of_product and c.item_id is null) lessons $$;
+
+-- `coursegate-ctl migrate` puts the slices' views in the place of these three (libs/slices/README.md has the columns).
+create view v_goods_terms as
+    select null::text as slice, null::uuid as item_id, null::boolean as is_once, null::boolean as is_paused,
+        null::text as about, null::text as on_refund where false;
+
+create view v_goods_standings as
+    select null::text as slice, null::uuid as user_id, null::uuid as item_id, null::boolean as is_had, null::text as note
+    where false;
+
+create view v_used_goods as select null::text as slice, null::uuid as order_id, null::uuid as item_id where false;
+
+-- `is_by_piece`: the product holds only goods that are sold by the piece. `is_paused`: it holds only goods, and none of
+-- them can be delivered now. Always one row.
+create function product_goods(of_product uuid) returns table (is_by_piece boolean, is_paused boolean)
+language sql stable as $$
+    select coalesce(bool_and(t.is_once is not null), false),
+        coalesce(bool_and(c.item_id is not null
+            and coalesce(t.is_paused, not exists (select from billing.v_goods g where g.item_id = c.item_id))), false)
+    from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = of_product $$;
+
+-- `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the columns).
+create view v_returned_goods as
+    select null::text as slice, null::uuid as order_id, null::uuid as item_id, null::integer as pieces,
+        null::text as asked_by, null::integer[] as percents where false;
+
+-- `most`: how many pieces the buyer may order now; 0: none. `had`: the pieces that count against the buyer's limit.
+-- `is_free_place`: the product is free and its places are limited, so an account gets one. Always one row. In plpgsql,
+-- so that an order of lessons plans little of this. places_for() is in 0005_stock.sql.
+create function piece_limit(of_product uuid, buyer uuid, out most int, out had int, out is_free_place boolean)
+language plpgsql stable as $$
+declare
+    p billing.products;
+    per_person int;
+begin
+    select * into p from billing.products where product_id = of_product;
+    most := 1;
+    had := 0;
+    is_free_place := false;
+    if p.term = 'forever' and not exists (select from billing.product_contents where product_id = of_product and item_id is null) then
+        per_person := p.most_per_person;
+        select case when bool_and(t.is_once is false) then least(10, p.most_per_order) else 1 end into most
+        from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = of_product;
+    end if;
+    if exists (select from billing.prices where product_id = of_product and amount = 0) then
+        is_free_place := billing.places_for(of_product, null) is not null;
+        -- The running term and the next: else a buyer could collect years while a month is free.
+        per_person := case when is_free_place then 1 when p.term in ('days', 'month', 'year') then least(per_person, 2)
+            else per_person end;
+    end if;
+    if per_person is not null then
+        -- A new order replaces the buyer's unpaid one, unless a part of its money has come.
+        select coalesce(sum(o.quantity - o.returned), 0) into had from billing.orders o
+        where o.user_id = buyer and o.product_id = of_product and (o.state = 'paid' and coalesce(o.ends_at > now(), true)
+            or o.state = 'open' and exists (select from billing.ledger l where l.order_id = o.order_id));
+        most := greatest(0, least(most, per_person - had));
+    end if;
+end $$;
+
+-- `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the columns).
+create view v_goods_stocks as
+    select null::text as slice, null::uuid as item_id, null::uuid as stock_id, null::integer as most where false;
+
+-- `coursegate-ctl migrate` puts the slices' views in the place of these two (libs/slices/README.md has the columns).
+create view v_listings as
+    select null::text as slice, null::uuid as item_id, null::bigint as course_id, null::text as title, null::text as about,
+        null::text as currency, null::bigint as amount, null::text as term, null::boolean as is_on_sale,
+        null::timestamptz as sells_until, null::timestamptz as happens_at, null::boolean as is_in_person,
+        null::integer as most_per_order, null::integer as most_per_person, null::text as path, null::text as page_title,
+        null::boolean as is_restricted, null::text as staff_path
+    where false;
+
+create view v_listing_guests as select null::text as slice, null::uuid as item_id, null::uuid as user_id where false;
+
+-- For a slice whose callers choose the ids of listings.
+create view v_product_ids as select product_id from products;
+
+-- Always one row.
+create function product_pricing(of_product uuid) returns table (has_open_amount boolean) language sql stable as $$
+    select has_open_amount from billing.products where product_id = of_product $$;

@@ -1,0 +1,173 @@
+-- Orders, and the entitlements and goods that they give.
+--
+-- The planner inlines unowned_contents() and is_same_again(). Keep each a single select in `language sql`, neither
+-- volatile nor strict.
+
+-- What was agreed when the buyer ordered: a changed price, product or code never touches it.
+create table orders (
+    order_id uuid primary key,
+    number bigint not null, -- what people name to each other
+    seller_id uuid not null references sellers,
+    product_id uuid not null references products,
+    user_id uuid not null, -- a pseudonym, once the account has gone
+    email text not null, -- for receipts; empty: forgotten
+    title text not null,
+    term text not null,
+    days int,
+    until timestamptz,
+    contents jsonb not null, -- [{"course_id": …, "module_id": …}, …], without what is null
+    currency text not null,
+    full_price bigint not null check (full_price >= 0),
+    total bigint not null check (total between 0 and full_price),
+    code_id uuid references codes,
+    holds_use boolean not null default false, -- counted in codes.taken
+    given_by text, -- who gave it without money; null: it is sold
+    state text not null default 'open' check (state in ('open', 'paid', 'expired', 'cancelled', 'refunded')),
+    created_at timestamptz not null default now(),
+    expires_at timestamptz not null,
+    paid_at timestamptz,
+    begins_at timestamptz, -- of what was bought
+    ends_at timestamptz, -- null: never
+    reminded boolean not null default false, -- that it ends
+    -- with by_passing_in: what product_opening() said when the order was placed
+    opens text not null default 'no_videos' check (opens in ('no_videos', 'at_once', 'by_passing', 'mixed')),
+    by_passing_in bigint[] not null default '{}',
+    ordinal bigint generated always as identity unique, -- over all sellers: the ledger's checker walks by it
+    counted_from timestamptz, -- when the first of these months began; null: at begins_at
+    months int, -- from then to ends_at; null: those of its own term
+    came_from_lesson bigint,
+    offers_consent text, -- the words beside the box that the buyer ticked; null: not ticked
+    quantity int not null default 1 check (quantity between 1 and 10),
+    returned int not null default 0, -- pieces that were given back one by one
+    came_by text not null default '', -- the word of ?from=; empty: none
+    holds_places boolean not null default false, -- its time to pay is never extended
+    has_left_place boolean not null default false, -- paid, but the term has ended or the student is gone
+    -- What the seller has kept of pieces that went back by the scale. The other pieces get no share of it.
+    withheld bigint not null default 0 check (withheld >= 0),
+    check (holds_use <= (code_id is not null)),
+    constraint orders_returned_check check (returned between 0 and quantity)
+);
+create index orders_by_user on orders (user_id, created_at desc);
+create index orders_to_expire on orders (expires_at) where state = 'open';
+create index orders_to_remind_of on orders (ends_at)
+    where state = 'paid' and term in ('month', 'year') and not reminded;
+create index orders_with_code on orders (code_id, user_id) where holds_use;
+create index orders_with_modules on orders using gin (contents jsonb_path_ops) where contents @? '$[*].module_id';
+create index orders_of_nobody on orders (created_at) where email = '';
+-- For counting a seller's gifts of a day.
+create index orders_given on orders (seller_id, created_at) where given_by is not null;
+create unique index orders_by_seller on orders (seller_id, number desc);
+create index orders_with_consent on orders (user_id) where offers_consent is not null;
+create index orders_by_payment on orders (paid_at) where state = 'paid';
+create index orders_with_places on orders (product_id) include (user_id, state, opens, quantity, returned)
+    where state in ('open', 'paid') and not has_left_place;
+create index orders_to_leave_place on orders (ends_at)
+    where state = 'paid' and ends_at is not null and not has_left_place;
+create index orders_by_source on orders (seller_id, came_by) where came_by <> '';
+
+create table entitlements (
+    order_id uuid not null references orders,
+    user_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint, -- null: the whole course
+    module_id bigint, -- the lesson is there because its module was bought
+    since timestamptz not null,
+    until timestamptz,
+    -- Null: by passing if it began after the course became one for buyers.
+    by_rule boolean,
+    unique nulls not distinct (order_id, course_id, lesson_id)
+);
+create index entitlements_by_user on entitlements (user_id);
+
+-- The response to a gift reveals whether an address has an account, so an author gets only a few a day.
+create table gift_lookups (
+    asked_by text not null, -- as the audit log has it
+    asked_at timestamptz not null default now()
+);
+create index gift_lookups_by_asker on gift_lookups (asked_by, asked_at);
+
+-- The goods in orders.contents, which never changes. An index can't find orders by an item inside that JSON.
+create table order_goods (
+    order_id uuid not null references orders on delete cascade,
+    item_id uuid not null,
+    course_id bigint not null,
+    primary key (order_id, item_id)
+);
+create index order_goods_by_item on order_goods (item_id);
+
+-- What was bought before the course was for buyers only opens at once, as it was sold.
+create view v_entitlements as
+    select e.user_id, e.course_id, e.lesson_id, e.since, e.until, e.order_id::text as source, 'bought' as cause,
+           coalesce(e.by_rule, e.since >= c.for_buyers_since, false) as by_rule
+    from entitlements e left join seller_courses c using (course_id);
+
+-- Who has what. A refund takes the row away.
+-- The buyer has `quantity - returned` pieces, at least one: the last piece that goes back takes the row away.
+create view v_bought_goods as
+    select o.order_id, o.user_id, g.item_id, g.course_id, o.begins_at as since, o.ends_at as until, o.quantity, o.returned
+    from orders o join order_goods g using (order_id) where o.state = 'paid';
+
+-- Whether the item, until `wanted_until` (null: for ever), would give the buyer nothing. Goods with a term are owned as
+-- lessons are. In plpgsql, so that orders of lessons plan none of this.
+create function has_item(buyer uuid, item uuid, wanted_until timestamptz) returns boolean language plpgsql stable as $$
+begin
+    return exists (select from billing.v_goods_standings s where s.user_id = buyer and s.item_id = item and s.is_had)
+        or exists (select from billing.v_bought_goods b join billing.v_goods_terms t using (item_id)
+            where b.user_id = buyer and b.item_id = item and coalesce(t.is_once,
+                b.returned < b.quantity and coalesce(b.until, 'infinity') >= coalesce(wanted_until, 'infinity')));
+end $$;
+
+-- The contents that the buyer does not already own until `wanted_until` (null: for ever). What opens by passing does
+-- not stand in for what opens at once.
+create function unowned_contents(buyer uuid, contents jsonb, wanted_until timestamptz, by_passing_in bigint[])
+returns table (course_id bigint) language sql stable as $$
+    select c.course_id
+    from jsonb_to_recordset(contents) as c(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid)
+    where case when c.item_id is not null then not billing.has_item(buyer, c.item_id, wanted_until)
+        else not exists (select from billing.entitlements e where e.user_id = buyer
+            and e.course_id = c.course_id and coalesce(e.until, 'infinity') >= coalesce(wanted_until, 'infinity')
+            and (e.lesson_id is null or e.lesson_id = c.lesson_id or e.module_id = c.module_id)
+            and (e.by_rule is not true or c.course_id = any (by_passing_in))) end $$;
+
+-- Whether the newer order is for the same as the older. A seller may have added lessons to the product meanwhile.
+create function is_same_again(newer orders, older orders) returns boolean language sql immutable as $$
+    select newer.contents = older.contents
+        or newer.product_id = older.product_id and newer.contents @> older.contents $$;
+
+-- An order keeps how its product opened when the order was placed.
+create function keep_opening() returns trigger language plpgsql as $$
+begin
+    select opens, by_passing_in into new.opens, new.by_passing_in from billing.product_opening(new.product_id);
+    return new;
+end $$;
+create trigger keep_opening before insert on orders for each row execute function keep_opening();
+
+-- Each seller has their own sequence of order numbers. A seller's new orders wait for each other from here to their
+-- COMMIT, so that no number is skipped.
+create function number_order() returns trigger language plpgsql set enable_seqscan = off as $$
+begin
+    perform pg_advisory_xact_lock(hashtextextended('billing.order_number/' || new.seller_id, 0));
+    select coalesce(max(number), 0) + 1 into new.number from billing.orders where seller_id = new.seller_id;
+    return new;
+end $$;
+create trigger number_order before insert on orders for each row execute function number_order();
+
+-- Months count from the first day, in the buyer's calendar. Adding a month to the last end would keep a buyer of 31
+-- January on the 28th for ever. A zone that this server does not know counts as UTC: a payment must not fail for it.
+create function months_later(since timestamptz, months int, zone text) returns timestamptz
+language plpgsql stable as $$
+begin
+    return ((since at time zone coalesce(zone, 'UTC')) + make_interval(months => months)) at time zone coalesce(zone, 'UTC');
+exception when invalid_parameter_value then
+    return ((since at time zone 'UTC') + make_interval(months => months)) at time zone 'UTC';
+end $$;
+
+create function list_order_goods() returns trigger language plpgsql as $$
+begin
+    insert into billing.order_goods select new.order_id, c.item_id, c.course_id
+    from jsonb_to_recordset(new.contents) as c(item_id uuid, course_id bigint) where c.item_id is not null
+    on conflict do nothing;
+    return null;
+end $$;
+create trigger list_order_goods after insert on orders for each row when (new.contents @? '$[*].item_id')
+    execute function list_order_goods();

@@ -1,0 +1,278 @@
+-- Payments, refunds, disputes, receipts and the ledger.
+--
+-- The planner inlines money_at_hand(). Keep it a single select in `language sql`, neither volatile nor strict.
+
+-- What does not add up; empty: all does.
+create table ledger_faults (
+    order_id uuid primary key,
+    what text not null,
+    found_at timestamptz not null default now()
+);
+
+create table ledger_look (
+    -- one row: how far the checker has come
+    is_one boolean primary key default true check (is_one),
+    seen_entry bigint not null default 0, -- of the ledger
+    seen_number bigint not null default 0, -- of the older orders, which it looks through again and again
+    looked_at timestamptz,
+    seen_stock uuid -- null: the checker starts over
+);
+insert into ledger_look default values;
+
+-- Where a seller's money arrives.
+create table provider_accounts (
+    account_id uuid primary key,
+    seller_id uuid not null references sellers,
+    provider text not null, -- yookassa, crypto_pay, stars, transfer
+    is_on boolean not null default true,
+    settings jsonb not null, -- what is no secret
+    currencies text[] not null, -- that it is offered for
+    waits interval not null, -- for the buyer's money: an order stays open for as long
+    secret_box bytea,
+    notice_token text not null unique, -- in the address that the provider tells of payments
+    checked_at timestamptz not null default now(), -- the keys were good
+    trouble text not null default '', -- in the provider's word
+    compared_until timestamptz, -- the provider's own list was read up to there
+    -- A refund whose notice is lost counts at the next comparison, so lists are compared each hour.
+    compare_at timestamptz not null default now() + interval '1 hour',
+    created_at timestamptz not null default now(),
+    notice_secret_box bytea, -- Stripe signs its webhooks with a second secret
+    unique (seller_id, provider)
+);
+
+-- The row stands before the provider is asked. Whoever asks has it until `taken_until`.
+create table payments (
+    payment_id uuid primary key,
+    order_id uuid not null references orders,
+    account_id uuid not null references provider_accounts,
+    currency text not null,
+    amount bigint not null check (amount > 0),
+    state text not null default 'wanted'
+        check (state in ('wanted', 'asked', 'open', 'succeeded', 'cancelled', 'failed')),
+    request_key uuid not null, -- the provider does what it names once
+    asked_at timestamptz, -- first, with this key
+    object_id text, -- the provider's
+    pay_url text not null default '',
+    pay_text text not null default '', -- what the buyer reads instead
+    detail text not null default '', -- why it was cancelled or failed, in the provider's word
+    look_at timestamptz, -- when the provider is asked next; null: when somebody tells of it
+    looks int not null default 0, -- since something was heard of it
+    taken_until timestamptz,
+    is_told_of boolean not null default false, -- while somebody asked: it is read once more
+    created_at timestamptz not null default now(),
+    succeeded_at timestamptz,
+    reversals_at timestamptz, -- when the provider is asked what went back; null: after its next notice
+    reversal_looks int not null default 0,
+    chosen_at timestamptz, -- when the buyer chose this payment again; null: never
+    is_prepayment boolean not null default false, -- so says the payment's receipt
+    unique (account_id, object_id) -- credited once
+);
+create index payments_by_order on payments (order_id);
+create index payments_to_look_at on payments (look_at) where look_at is not null;
+create index payments_with_reversals on payments (reversals_at) where reversals_at is not null and state = 'succeeded';
+
+create table refunds (
+    refund_id uuid primary key,
+    payment_id uuid not null references payments,
+    amount bigint not null check (amount > 0),
+    state text not null default 'decided' check (state in ('decided', 'sent', 'returned', 'stuck')),
+    decided_by text not null, -- a person, or "billing" for what came too much
+    reason text not null, -- for colleagues
+    request_key uuid not null,
+    asked_at timestamptz,
+    object_id text,
+    detail text not null default '', -- what keeps it, in the provider's word, or the proof of who has sent it
+    look_at timestamptz, -- these as above
+    looks int not null default 0,
+    taken_until timestamptz,
+    is_told_of boolean not null default false,
+    decided_at timestamptz not null default now(),
+    returned_at timestamptz,
+    pieces int not null default 1 -- the quantity on the refund's fiscal receipt
+);
+create index refunds_by_payment on refunds (payment_id);
+create index refunds_to_look_at on refunds (look_at) where look_at is not null;
+
+-- A bank took the money back, or may.
+create table disputes (
+    dispute_id uuid primary key,
+    payment_id uuid not null references payments,
+    amount bigint not null check (amount > 0),
+    state text not null default 'opened' check (state in ('opened', 'won', 'lost')),
+    note text not null default '',
+    opened_at timestamptz not null default now(),
+    closed_at timestamptz,
+    object_id text, -- the provider's; null: staff have recorded the dispute
+    constraint disputes_once unique (payment_id, object_id)
+);
+create index disputes_by_payment on disputes (payment_id);
+
+-- A provider and we say different things of money: a person decides.
+create table differences (
+    difference_id uuid primary key,
+    kind text not null check (kind in ('other_amount', 'other_order', 'unknown', 'not_paid', 'refunded_there')),
+    account_id uuid not null references provider_accounts,
+    object_id text not null,
+    payment_id uuid references payments,
+    order_id uuid references orders,
+    our_amount bigint,
+    our_currency text,
+    their_amount bigint,
+    their_currency text,
+    found_at timestamptz not null default now(),
+    settled_at timestamptz,
+    settled_by text,
+    remedy text check (remedy in ('credit', 'refund', 'fine')),
+    unique (account_id, object_id, kind)
+);
+create index differences_to_settle on differences (account_id) where settled_at is null;
+
+-- Double entry: the entries of one booking sum up to 0. Nobody changes or removes a row.
+create table ledger (
+    entry_id bigint generated always as identity primary key,
+    booking text not null, -- what it is for: "payment/<id>/received"; once
+    account text not null check (account in ('provider', 'buyer', 'sales', 'fees', 'disputes')),
+    seller_id uuid not null,
+    provider text, -- of the account 'provider'
+    currency text not null,
+    amount bigint not null check (amount <> 0), -- what the account gets; it gives what is below 0
+    order_id uuid not null,
+    at timestamptz not null default now(),
+    unique (booking, account)
+);
+create index ledger_by_order on ledger (order_id);
+create index ledger_by_day on ledger (seller_id, at);
+
+create table refund_requests (
+    order_id uuid primary key references orders on delete cascade,
+    reason text not null,
+    asked_at timestamptz not null default now(),
+    state text not null default 'asked' check (state in ('asked', 'granted', 'declined')),
+    answer text not null default '' -- why the seller declined
+);
+
+-- One row for each prepayment that has arrived. `needless`: all money had gone back by the day. `by_hand`: the provider
+-- makes no receipts, or has refused this receipt, so the seller issues it.
+create table second_receipts (
+    payment_id uuid primary key references payments on delete cascade, -- also the key of the call to the provider
+    product_id uuid not null references products,
+    state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'by_hand', 'needless')),
+    amount bigint, -- what was left of the payment on the day; null while it waits
+    earlier_refunds uuid[] not null default '{}', -- which `amount` leaves out: these refunds return a prepayment
+    due_at timestamptz,
+    look_at timestamptz, -- when the provider is asked next
+    looks int not null default 0,
+    object_id text, -- the provider's
+    detail text not null default '' -- why the provider has refused
+);
+create index second_receipts_that_wait on second_receipts (product_id) where state = 'waiting';
+create index second_receipts_to_look_at on second_receipts (look_at) where look_at is not null;
+create index second_receipts_by_hand on second_receipts (due_at) where state = 'by_hand';
+
+-- A booking is one statement, or part of one.
+create function ledger_sums_up() returns trigger language plpgsql as $$
+declare
+    wrong text := (select booking from added group by booking having sum(amount) <> 0 limit 1);
+begin
+    if wrong is not null then
+        raise exception 'booking % does not sum up to 0', wrong using constraint = 'ledger_sums_up', errcode = 'check_violation';
+    end if;
+    return null;
+end $$;
+create trigger ledger_sums_up after insert on ledger referencing new table as added
+    for each statement execute function ledger_sums_up();
+
+-- Telegram gives the bot seconds to say whether somebody may pay with Stars. An invoice names a payment.
+create view v_payable_orders as
+    select p.payment_id, o.user_id, p.amount as stars,
+        case when p.state = 'succeeded' or o.state in ('paid', 'refunded') then 'paid'
+             when o.state = 'open' and o.expires_at > now() and p.state in ('wanted', 'asked', 'open') then 'open'
+             else 'over' end as state
+    from payments p join orders o using (order_id)
+    where p.currency = 'XTR';
+
+-- The money that arrived for an order, and is neither spent nor on its way back. Always one row.
+create function money_at_hand(of_order uuid) returns table (at_hand bigint) language sql stable as $$
+    select (coalesce((select -sum(amount) from billing.ledger where order_id = of_order and account = 'buyer'), 0)
+        - coalesce((select sum(r.amount) from billing.refunds r join billing.payments p using (payment_id)
+            where p.order_id = of_order and r.state <> 'returned'), 0))::bigint $$;
+
+-- Unpaid orders of a few accounts must not keep a limited promo code sold out. Unpaid orders whose use of a code may go
+-- to another buyer. The ten minutes count from the buyer's first unpaid order with the code, so ordering again gains
+-- nothing.
+create view stale_code_holds as
+    select o.order_id, o.code_id, o.user_id, o.created_at, tried.unpaid_orders
+    from orders o, lateral (
+        select count(*) as unpaid_orders, min(e.created_at) as since from orders e
+        where e.user_id = o.user_id and e.code_id = o.code_id and e.paid_at is null) tried
+    where o.holds_use and o.state = 'open' and tried.since < now() - interval '10 minutes'
+        and not exists (select from ledger l where l.order_id = o.order_id);
+
+-- Paid orders with pieces that a slice has taken back and billing has not. `pieces` counts from the order's beginning.
+-- An order of several things has no price for one of them. Unless all have come back, `pieces` is 0 and the seller is
+-- asked. Disputed money can't be refunded, so the order waits for the end of its dispute.
+create view due_returns as
+    select o.order_id, x.pieces, x.asked_by, x.items
+    from orders o join (
+        select r.order_id, count(*) as kinds, min(r.pieces) as least_pieces, max(r.pieces) as most_pieces,
+            min(coalesce(nullif(r.asked_by, ''), r.slice)) as asked_by, array_agg(r.item_id) as items
+        from v_returned_goods r join order_goods using (order_id, item_id)
+        where not exists (select from v_goods g where g.item_id = r.item_id and g.slice <> r.slice)
+        group by r.order_id) back using (order_id)
+    cross join lateral (select back.asked_by, back.items,
+        case when back.kinds = jsonb_array_length(o.contents) and back.least_pieces > o.returned
+            then least(back.least_pieces, o.quantity) else 0 end as pieces) x
+    where o.state = 'paid' and back.most_pieces > o.returned
+        and not exists (select from payments p join disputes d using (payment_id)
+            where p.order_id = o.order_id and d.state = 'opened')
+        and (x.pieces > 0 or o.total > 0 and not exists (select from refund_requests q where q.order_id = o.order_id));
+
+-- Under law 54-FZ, money for something that happens later is a prepayment, and a second receipt settles it on the day.
+-- Decided once, because each retry at the provider must send the same receipt. The self-employed (law 422-FZ) know no
+-- prepayment: they issue one receipt, when the money comes.
+create function mark_prepayment() returns trigger language plpgsql set enable_seqscan = off as $$
+begin
+    if exists (select from billing.orders o join billing.products p using (product_id)
+        where o.order_id = new.order_id and p.happens_at > now()) then
+        select coalesce(case when provider = 'yookassa' then settings ->> 'tax_system' <> 'self_employed'
+            else settings ->> 'receipts' = 'seller' end, false)
+        into new.is_prepayment from billing.provider_accounts where account_id = new.account_id;
+    end if;
+    return new;
+end $$;
+create trigger mark_prepayment before insert on payments for each row execute function mark_prepayment();
+
+create function await_second_receipt() returns trigger language plpgsql as $$
+begin
+    insert into billing.second_receipts (payment_id, product_id)
+    select new.payment_id, product_id from billing.orders where order_id = new.order_id on conflict do nothing;
+    return null;
+end $$;
+create trigger await_second_receipt after insert or update of state on payments for each row
+    when (new.is_prepayment and new.state = 'succeeded') execute function await_second_receipt();
+
+-- A row for each paid order. `rest`: the money of the pieces that are left, and `piece`: that of the next one, both in
+-- the currency's smallest part. `percent`: by the scale of the order's day, as storage/seller_terms.cpp reads it; null
+-- without a scale. Telegram returns all Stars of a payment or none. During a dispute a piece has no price, and would
+-- escape the scale.
+create view v_return_terms as
+    select o.order_id, o.currency, m.rest, m.rest / greatest(1, o.quantity - o.returned) as piece,
+        case when t.percent > 0 and o.currency = 'XTR' then 100 else t.percent end as percent,
+        jsonb_array_length(o.contents) = 1 as is_alone,
+        jsonb_array_length(o.contents) = 1 and (o.currency <> 'XTR' or o.quantity = 1 or o.total = 0)
+            and not exists (select from payments p join disputes d using (payment_id)
+                where p.order_id = o.order_id and d.state = 'opened') as is_by_the_piece
+    from orders o
+    cross join lateral (
+        select greatest(0, coalesce(sum(greatest(0, p.amount
+            - (select coalesce(sum(r.amount), 0) from refunds r where r.payment_id = p.payment_id)
+            - (select coalesce(sum(d.amount), 0) from disputes d where d.payment_id = p.payment_id and d.state <> 'won'))),
+            0) - o.withheld)::bigint as rest
+        from payments p where p.order_id = o.order_id and p.currency = o.currency and p.state = 'succeeded') m
+    left join lateral (
+        select case when s.refund_days <> '{}' then coalesce((
+            select max(step.percent)::integer from unnest(s.refund_days, s.refund_percents) as step(days, percent)
+            where now() - o.paid_at <= step.days * interval '24 hours'), 0) end as percent
+        from seller_terms s where s.seller_id = o.seller_id
+        order by case when s.since <= o.created_at then s.since end desc nulls last, s.since limit 1) t on true
+    where o.state = 'paid';

@@ -1,0 +1,179 @@
+-- What other slices read about sales.
+
+-- `courses` keeps an author out of the account of somebody who has bought from others. Gifts do not count, because
+-- nobody asked for them.
+create view v_personal_data as
+    select user_id, jsonb_build_object('order', number, 'title', title, 'state', o.state, 'total', total, 'currency', currency,
+        'email', email, 'ordered_at', created_at, 'paid_at', paid_at)
+        || jsonb_strip_nulls(jsonb_build_object('came_from_lesson', came_from_lesson, 'refund_asked_at', r.asked_at,
+            'refund_reason', r.reason, 'refund_answer', r.answer, 'quantity', nullif(quantity, 1),
+            'returned', nullif(returned, 0), 'came_by', nullif(came_by, ''))) as data,
+        case when given_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
+    from orders o left join refund_requests r using (order_id)
+    union all
+    select user_id, jsonb_build_object('waits_for', p.title, 'quantity', quantity, 'joined_at', joined_at,
+        'came_by', came_by, 'lapsed_offers', lapses), null
+    from waiting join products p using (product_id);
+
+-- What the bot offers in a chat, and for how many Stars. A free product costs 0. The largest amount is that of
+-- domain/limits.cpp.
+create view v_star_offers as
+    select c.course_id, c.module_id, c.lesson_id, p.product_id, r.amount as stars
+    from products p join product_contents c using (product_id) join prices r using (product_id)
+    where p.state = 'on_sale' and (p.until is null or p.until > now()) and c.item_id is null
+        and (r.amount = 0 or r.currency = 'XTR' and r.amount <= 100000 and exists (select from provider_accounts a
+            where a.seller_id = p.seller_id and a.provider = 'stars' and a.is_on and 'XTR' = any (a.currencies)));
+
+-- A provider refuses a seller's key (libs/faults).
+create view v_faults as
+    select 'payments' as kind, null as course_id, null as user_id, null as since, null as n, null as people,
+           s.name || ', ' || a.provider || ': ' || a.trouble as detail, null as reasons
+    from provider_accounts a join sellers s using (seller_id) where a.is_on and a.trouble <> '';
+
+-- A buyer of a course is its student, so the limits on notifications to strangers do not apply.
+create view v_buyers as
+    select o.user_id, c.course_id
+    from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
+    where o.state = 'paid' and o.given_by is null and o.total > 0;
+
+-- What is on sale, with each price that can be paid now; a product without such a price has one row of nulls. The
+-- sign-in page says what a person is about to buy, and must not take that from its URL.
+create view v_offers as
+    select p.product_id, p.title, r.currency, r.amount
+    from products p left join prices r on r.product_id = p.product_id and (r.amount = 0 or exists (select from provider_accounts a
+        where a.seller_id = p.seller_id and a.is_on and r.currency = any (a.currencies)))
+    where p.state = 'on_sale' and (p.until is null or p.until > now());
+
+-- One row for each product and course.
+create view v_star_products as
+    select distinct o.course_id, o.product_id, p.title, o.stars, s.name as seller, s.contact,
+        exists (select from product_contents c where c.product_id = o.product_id and c.course_id = o.course_id
+            and c.module_id is null and c.lesson_id is null and c.item_id is null) as is_whole_course
+    from v_star_offers o join products p using (product_id) join sellers s using (seller_id);
+
+-- Orders for which money has come, and orders in Stars. `stars` is null for other currencies.
+-- Free tickets are left out: they would push paid orders out of the bot's answer to /paysupport.
+create view v_support_orders as
+    select o.order_id, o.number, o.user_id, o.title, o.state, o.created_at,
+        case when o.currency = 'XTR' then o.total end as stars, s.name as seller, s.contact
+    from orders o join sellers s using (seller_id)
+    where o.given_by is null and o.full_price > 0 and (o.currency = 'XTR' or o.paid_at is not null);
+
+create view v_star_payment_orders as select payment_id, order_id from payments where currency = 'XTR';
+
+-- Gifts are left out: staff typed their addresses.
+create view v_order_emails as select order_id, email from orders where given_by is null;
+
+create view v_offer_consents as
+    select user_id, created_at as given_at, offers_consent as words from orders where offers_consent is not null;
+
+-- A seller can write to whoever has ordered by themselves, whatever became of the order.
+create view v_orderers as
+    select o.user_id, c.course_id from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
+    where o.given_by is null;
+
+-- A seller's people are those who hold a right in all of the seller's courses. Nobody reports the second receipts that
+-- a seller issues by hand as done, so they stay for three days.
+create view v_today as
+    select kind, array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
+           currency, amount
+    from (select 'sales' as kind, seller_id, paid_at as since, '/admin/sales/orders?seller=' || seller_id as path, currency,
+                 total as amount
+          from orders where state = 'paid' and paid_at > now() - interval '25 hours' and given_by is null and total > 0
+          union all
+          select 'refund_requests', o.seller_id, r.asked_at, '/admin/sales/orders/' || order_id, null, null
+          from refund_requests r join orders o using (order_id) where r.state = 'asked' and o.state = 'paid'
+          union all
+          select 'transfers', o.seller_id, p.created_at, '/admin/sales/orders/' || order_id, p.currency, p.amount
+          from payments p join orders o using (order_id) where p.state = 'open' and p.pay_text <> '' and o.state = 'open'
+          union all
+          select 'stuck_refunds', o.seller_id, r.decided_at, '/admin/sales/orders/' || order_id, p.currency, r.amount
+          from refunds r join payments p using (payment_id) join orders o using (order_id) where r.state = 'stuck'
+          union all
+          select 'second_receipts', o.seller_id, s.due_at,
+                 '/admin/sales/orders?seller=' || o.seller_id || '&q=' || s.product_id, p.currency, s.amount
+          from second_receipts s join payments p using (payment_id) join orders o using (order_id)
+          where s.state = 'by_hand' and s.due_at > now() - interval '3 days') o;
+
+-- `total` and `revenue` are in whole units of the currency (domain/money.cpp has the decimals). `revenue` is what the
+-- seller keeps: what was paid for a paid order and has not gone back, at most its total. `courses` are all of the
+-- seller's: only who holds a right in each of them sees the seller's orders. For fulfilment, which serves orders and
+-- revenue to programs of the older system.
+create view v_order_totals as
+    select o.number, o.user_id, o.title, o.state, o.currency, o.created_at,
+        array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses,
+        o.total / unit.parts as total,
+        case when o.state = 'paid' then least(o.total, (
+            select coalesce(sum(p.amount - (select coalesce(sum(r.amount), 0) from refunds r
+                where r.payment_id = p.payment_id and r.state = 'returned')), 0)
+            from payments p where p.order_id = o.order_id and p.state = 'succeeded')) else 0 end / unit.parts as revenue
+    from orders o cross join lateral (
+        select 10::numeric ^ case o.currency when 'XTR' then 0 when 'USDT' then 6 when 'TON' then 9 else 2 end) unit (parts);
+
+-- Which products hold an item.
+create view v_item_offers as
+    select c.item_id, p.product_id, p.state, p.created_at,
+        exists (select from v_offers o where o.product_id = p.product_id and o.amount is not null) as can_be_paid,
+        not exists (select from product_contents x
+            where x.product_id = p.product_id and x.item_id is distinct from c.item_id) as is_alone
+    from product_contents c join products p using (product_id) where c.item_id is not null;
+
+-- Every order of an item, in any state. Amounts are in the currency's smallest part, and are those of the whole order,
+-- also where `is_alone` is false. `refunded` counts from the decision on, and leaves out money that came too much.
+-- `refund_state` is the worst of these refunds: 'stuck' (the seller has to act), 'under_way', 'returned', or null.
+create view v_goods_sales as
+    select o.order_id, g.item_id, o.number, o.user_id, o.state, o.quantity,
+        case when o.state = 'refunded' then o.quantity else o.returned end as returned,
+        o.currency, o.total, r.refunded, r.refund_state, o.came_by, o.created_at, o.paid_at,
+        o.given_by is not null as is_given, jsonb_array_length(o.contents) = 1 as is_alone
+    from orders o join order_goods g using (order_id) cross join lateral (
+        select coalesce(sum(r.amount), 0)::bigint as refunded,
+            case when bool_or(r.state = 'stuck') then 'stuck' when bool_or(r.state <> 'returned') then 'under_way'
+                when count(*) > 0 then 'returned' end as refund_state
+        from payments p join refunds r using (payment_id) where p.order_id = o.order_id and r.decided_by <> 'billing') r;
+
+-- What everybody can buy now. `prices` maps each currency that can be paid to its amount in the currency's smallest
+-- part: {"RUB": 150000, "XTR": 900}. `places_left` is null for an unlimited product. `whole_courses` are the courses
+-- that the product opens whole, and `courses` are all of which it has a part.
+create view v_shop_window as
+    select p.product_id, p.seller_id, p.title, '/shop/' || p.product_id as path, r.prices,
+        (select l.places_left from v_places_left l where l.product_id = p.product_id) as places_left,
+        c.courses, c.whole_courses, p.created_at
+    from products p
+    cross join lateral (select jsonb_object_agg(o.currency, o.amount) as prices from v_offers o
+        where o.product_id = p.product_id and o.amount is not null) r
+    cross join lateral (select array_agg(distinct x.course_id) as courses,
+            coalesce(array_agg(x.course_id) filter (where num_nonnulls(x.module_id, x.lesson_id, x.item_id) = 0), '{}')
+                as whole_courses,
+            bool_and(x.item_id is not null and coalesce(
+                (select bool_or(t.is_paused) from v_goods_terms t where t.item_id = x.item_id),
+                not exists (select from v_goods g where g.item_id = x.item_id))) as is_paused -- as product_goods()
+        from product_contents x where x.product_id = p.product_id) c
+    where r.prices is not null and not p.is_restricted and not c.is_paused;
+
+-- Orders that came by a link with ?from=, and have been paid. Anybody can write any word into a link, so a reader names
+-- the seller, too. The amounts are as in v_goods_sales.
+create view v_sales_by_source as
+    select o.order_id, o.seller_id, o.came_by, o.product_id, o.title, o.paid_at, o.currency, o.total,
+        (select coalesce(sum(r.amount), 0)::bigint from payments p join refunds r using (payment_id)
+            where p.order_id = o.order_id and r.decided_by <> 'billing') as refunded, o.user_id
+    from orders o where o.came_by <> '' and o.paid_at is not null;
+
+-- `happens_at` is set for a ticket. `has_open_amount`: the buyer chooses the amount.
+create view v_product_terms as
+    select product_id, term, days, until, happens_at, has_open_amount from products;
+
+-- For the model that drafts a post about a product.
+create view v_product_descriptions as
+    select product_id, about from products;
+
+-- v_sales_by_source once for each course of the order's seller. Courses without a seller share no_seller(), so their
+-- free places count only for the course that gives them.
+create view v_course_sales_by_source as
+    select c.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.total, o.refunded
+    from seller_courses c join v_sales_by_source o using (seller_id)
+    union all
+    select x.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.total, o.refunded
+    from v_sales_by_source o
+    cross join lateral (select distinct course_id from product_contents where product_id = o.product_id) x
+    where o.seller_id = no_seller();

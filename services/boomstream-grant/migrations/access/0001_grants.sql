@@ -1,0 +1,215 @@
+-- What is open to whom, what Boomstream was asked and has confirmed, and which students must be checked again.
+
+-- Students to look at again. Handlers only write here; a worker takes a row with FOR UPDATE SKIP LOCKED, works the
+-- student through in the same transaction and deletes it. Rows live for milliseconds, so vacuum comes early.
+create table dirty (
+    user_id uuid primary key,
+    lane text not null check (lane in ('fresh', 'backfill')),
+    since timestamptz not null default now()
+) with (
+    fillfactor = 70,
+    autovacuum_vacuum_threshold = 1000,
+    autovacuum_vacuum_scale_factor = 0,
+    autovacuum_vacuum_cost_delay = 0
+);
+create index dirty_by_lane on dirty (lane, since);
+
+-- One row per account we have looked at. Whoever changes a student's grants or buyers holds this row's lock: a worker
+-- that reads them and an answer that arrives at the same moment never pass each other.
+create table students (
+    user_id uuid primary key,
+    stepik_user_id bigint,
+    -- The account has been able to have progress since: created, or linked to Stepik later. Older passes are backfill.
+    linked_at timestamptz not null,
+    reconciled_at timestamptz not null default now(), -- moved at most every few minutes
+    look_again_at timestamptz -- a day of after_days comes
+) with (fillfactor = 70);
+create index students_to_look_at on students (look_again_at) where look_again_at is not null;
+
+-- A grant: (student, course, lesson, subscription).
+create table grants (
+    grant_id uuid primary key,
+    user_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    subscription_code text not null,
+    boom_media text not null,
+    stepik_user_id bigint,
+    state text not null check (state in ('wanted', 'asked', 'confirmed', 'failed', 'revoked')),
+    -- Closed by a person, but Boomstream has not confirmed that the buyer is deleted. Our own pages have closed it
+    -- already: v_lesson_decision says so.
+    closing boolean not null default false,
+    cause text not null,
+    lane text not null check (lane in ('fresh', 'backfill')),
+    attempts int not null default 0, -- calls that reached Boomstream
+    provider_reason text,
+    next_try_at timestamptz,
+    passed_after timestamptz,
+    passed_before timestamptz,
+    seen_at timestamptz,
+    wanted_at timestamptz not null default now(),
+    asked_at timestamptz,
+    asked_until timestamptz,
+    confirmed_at timestamptz,
+    failed_at timestamptz,
+    revoked_at timestamptz,
+    revoked_by text,
+    revoke_reason text,
+    end_date timestamptz,
+    buyer_id uuid,
+    changed_at timestamptz not null default now(),
+    entitled_by text, -- the slice on whose entitlement the grant depends; revoked_by names it when that has ended
+    moves boolean not null default false, -- the lesson was open before, so no event tells of this grant
+    constraint grants_once unique (user_id, course_id, lesson_id, subscription_code),
+    constraint grants_closing check (not closing or state = 'confirmed'),
+    constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))
+) with (fillfactor = 70);
+create index grants_unfinished on grants (course_id, lane) where state in ('wanted', 'asked', 'failed');
+-- Whose word may have ended while Boomstream was being asked.
+create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'asked' or closing);
+
+-- A student at Boomstream. What a call needs stands here before the call goes out; `flight` numbers the calls, so that
+-- a late answer can't be taken for that of a later one.
+create table buyers (
+    buyer_id uuid primary key,
+    user_id uuid not null,
+    course_id bigint not null, -- whose key is used
+    subscription_code text not null,
+    boom_media text not null,
+    state text not null check (state in ('wanted', 'asked', 'live', 'closing', 'gone')),
+    lane text not null check (lane in ('fresh', 'backfill')),
+    code_version int not null default 0, -- of the code in the box, or of the last one that was refused
+    hash_box bytea, -- sealed: (access.buyers, hash_box, buyer_id)
+    ends_at timestamptz not null, -- what we ask for
+    end_date timestamptz, -- what Boomstream answered
+    due_at timestamptz, -- a call is to be made from then on; null: nothing to do
+    extend boolean not null default false, -- live, and the call to make is updatebuyer
+    flight int not null default 0,
+    asked_at timestamptz,
+    asked_until timestamptz, -- a call is on its way; past: its outcome is unknown
+    failures int not null default 0, -- refusals in a row
+    misses int not null default 0, -- calls in a row that never reached Boomstream
+    reason text,
+    created_at timestamptz not null default now(),
+    settled_at timestamptz not null default now(), -- reached this state, or its last call ended
+    read_from timestamptz, -- a call of unknown outcome: its list may be read from then on, too
+    activations_left int, -- Boomstream's `Recovery` when it was seen last; null: it said nothing
+    activations_most int, -- the highest ever seen: 0 means "used up" only below a higher one
+    used_up_at timestamptz, -- none has been left since
+    renew boolean not null default false, -- live, and updatebuyer is to give new ones
+    alias boolean not null default false, -- Boomstream keeps another code under the student's e-mail
+    hash_hmac bytea, -- names the code in hash_box without telling it
+    move_at timestamptz, -- several projects know its code: it gets another one from then on
+    moved_from uuid, -- the buyer with such a code whose place this one takes
+    may_move boolean not null default false, -- its lessons' turn to move to their locks has come
+    follows boolean not null default false, -- a later call of one purchase: it yields to all other calls of its lane
+    constraint buyers_asked check (state <> 'asked' or asked_until is not null),
+    constraint buyers_known_hash check (state not in ('asked', 'live', 'closing') or hash_box is not null)
+) with (fillfactor = 60);
+create index buyers_of_student on buyers (user_id, subscription_code);
+create unique index one_live_buyer on buyers (user_id, subscription_code) where state = 'live';
+create unique index one_coming_buyer on buyers (user_id, subscription_code) where state in ('wanted', 'asked');
+-- The claim: at most one call at a time for a (student, subscription), by whichever instance.
+create unique index one_call_in_flight on buyers (user_id, subscription_code) where asked_until is not null;
+create index buyers_in_flight on buyers (asked_until) where asked_until is not null;
+create index buyers_of_subscription on buyers (subscription_code);
+create index buyers_to_read on buyers (read_from) where read_from is not null;
+create index buyers_to_extend on buyers (course_id) where extend;
+create index buyers_used_up on buyers (user_id) where used_up_at is not null;
+-- New ones that Boomstream did not give the subscription's number.
+create index buyers_without_activations on buyers (subscription_code) where activations_most = 0 and state = 'live';
+create index buyers_to_move on buyers (subscription_code, user_id)
+    where move_at is not null and state in ('live', 'closing');
+create index buyers_moved on buyers (moved_from) where moved_from is not null;
+-- Not unique: a student has the same code in all subscriptions of a project.
+create index buyers_by_code on buyers (hash_hmac) where hash_hmac is not null;
+create index buyers_due on buyers (course_id, lane, follows, due_at) where due_at is not null;
+create index buyers_that_stay on buyers (user_id) where may_move and state = 'closing';
+
+-- What the rules said last, per lesson: the answer to "why is it locked".
+create table lesson_decisions (
+    user_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    open boolean not null,
+    reason text not null,
+    detail text not null,
+    decided_at timestamptz not null default now(),
+    primary key (user_id, course_id, lesson_id)
+) with (fillfactor = 85);
+
+-- When a video of a subscription was first seen attached to a lesson: passes older than that are backfill.
+create table media_since (
+    course_id bigint not null,
+    lesson_id bigint not null,
+    subscription_code text not null,
+    since timestamptz not null default now(),
+    primary key (course_id, lesson_id, subscription_code)
+);
+
+-- Kept for ever: the last order of a lesson is a person's word, and revoked is sticky.
+create table requests (
+    request_id uuid primary key,
+    kind text not null,
+    user_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    actor text not null,
+    reason text not null,
+    requested_at timestamptz not null, -- by the person; orders that arrive shuffled end the same
+    state text not null default 'pending' check (state in ('pending', 'done', 'refused')),
+    detail text not null default '',
+    at timestamptz not null default now(), -- of `state`
+    for_student text, -- what the student reads; the reason is for colleagues
+    constraint requests_kind_check check (kind in ('grant', 'revoke', 'undone_grant', 'undone_revoke'))
+);
+create index requests_of_student on requests (user_id);
+create index requests_pending on requests (at) where state = 'pending';
+
+create view v_grants as
+    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane, attempts,
+           provider_reason, next_try_at, passed_after, passed_before, seen_at, wanted_at, asked_at, asked_until,
+           confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, changed_at,
+           entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed
+    from grants where entitled_by is distinct from 'monitor';
+
+create view v_lesson_decision as
+    select d.user_id, d.course_id, d.lesson_id, d.open, d.reason, d.detail, d.decided_at,
+           case when d.reason = 'closed_by_hand' then r.actor end as closed_by,
+           case when d.reason = 'closed_by_hand' then r.reason end as close_reason,
+           case when d.reason = 'granted_by_hand' then r.actor end as granted_by,
+           case when d.reason = 'granted_by_hand' then r.reason end as grant_reason
+    from lesson_decisions d
+    left join lateral (
+        select actor, reason from requests
+        where d.reason in ('closed_by_hand', 'granted_by_hand') and user_id = d.user_id and course_id = d.course_id
+          and lesson_id = d.lesson_id and kind = case d.reason when 'closed_by_hand' then 'revoke' else 'grant' end
+        order by requested_at desc, request_id desc limit 1) r on true;
+
+create view v_requests as
+    select request_id, kind, user_id, course_id, lesson_id, state, detail, at, requested_at, for_student from requests;
+
+-- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
+-- columns).
+create view v_entitlements as
+    select null::text as slice, null::uuid as user_id, null::bigint as course_id, null::bigint as lesson_id,
+           null::timestamptz as since, null::timestamptz as until, null::text as source, null::text as cause
+    where false;
+
+-- What is open stays open when the slice that had opened it leaves the system: nobody has taken it back.
+create function keep_grants_of_gone_slices(entitling text[]) returns void language sql as
+    'update access.grants set entitled_by = null where entitled_by <> all (entitling) and revoked_by is null';
+
+-- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
+-- columns).
+create view v_reserved_courses as
+    select null::text as slice, null::bigint as course_id, null::timestamptz as since, null::text as path where false;
+
+-- monitor opens a lesson to its canary student every hour. These grants stay out of v_grants, and so out of authors'
+-- lists.
+create view v_trials as
+    select user_id, course_id, lesson_id, state, closing, provider_reason from grants where entitled_by = 'monitor';
+
+-- The students whom this transaction has taken from `dirty` (storage/students.cpp).
+create view named_students as
+    select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;

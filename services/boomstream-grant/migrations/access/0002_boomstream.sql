@@ -1,0 +1,162 @@
+-- Boomstream's health, the audits of its buyers, and what they find. Boomstream admits a buyer on a limited number of
+-- devices. Buyers that were created elsewhere are listed, so that an author can take them over.
+
+-- Queries join this row, so it must exist before the first call (libs/budget).
+insert into call_budgets (provider) values ('boomstream');
+
+create table audits (
+    request_id uuid primary key,
+    course_id bigint not null,
+    dry_run boolean not null,
+    budget int not null check (budget >= 0),
+    actor text not null,
+    daily_on date, -- the daily audit of that day; repairs follow its dry run
+    state text not null default 'waiting' check (state in ('waiting', 'running', 'done', 'failed')),
+    missing int not null default 0,
+    extra int not null default 0,
+    wrong_end int not null default 0,
+    repaired int not null default 0,
+    findings jsonb not null default '[]',
+    detail text, -- why it failed
+    claimed_until timestamptz, -- running; past: its instance is gone, it starts again
+    asked_at timestamptz not null default now(),
+    started_at timestamptz,
+    finished_at timestamptz,
+    claims int not null default 0 -- numbers the claims, so that an instance notices when its own has expired
+);
+create index audits_open on audits (asked_at) where state in ('waiting', 'running');
+create unique index audits_daily on audits (course_id, daily_on, dry_run)
+    where daily_on is not null and state <> 'failed';
+
+-- Per course: can its key be used? While not, nothing is asked for the course but a probe after 1, 2, 4, … and then
+-- every 30 s: a refusal that was only a bad moment costs a second.
+create table provider_health (
+    course_id bigint primary key,
+    ok boolean not null default true,
+    problem text, -- a sentence for the author
+    last_ok_at timestamptz,
+    next_probe_at timestamptz not null default now(),
+    probes int not null default 0, -- since it turned bad
+    changed_at timestamptz not null default now(),
+    reasons jsonb -- `problem` as phrases (texts/phrase.hpp)
+);
+
+-- Counts what authors change about a course, so that a worker knows when the copy it keeps of the course is old. Raised
+-- in the transaction that names the students concerned.
+create table course_versions (
+    course_id bigint primary key,
+    version bigint not null default 1
+);
+
+-- listbuyers at most once per subscription in 5 s, whoever asks.
+create table subscription_lists (
+    subscription_code text primary key,
+    next_at timestamptz not null,
+    activations int, -- what Boomstream gives a new buyer; null: not known
+    ask_number_at timestamptz not null default '-infinity'
+) with (fillfactor = 50);
+
+-- What people ask about buyers. Rows are kept 30 days.
+create table buyer_requests (
+    request_id uuid primary key,
+    kind text not null check (kind in ('look', 'renew', 'take_over', 'leave')),
+    course_id bigint not null,
+    user_id uuid,
+    actor text not null,
+    subscriptions text[] not null default '{}', -- of a look: whose lists are still to be read
+    state text not null default 'pending' check (state in ('pending', 'done', 'refused')),
+    detail text not null default '',
+    at timestamptz not null default now() -- of `state`
+);
+create index buyer_requests_pending on buyer_requests (kind, at) where state = 'pending';
+
+-- Buyers that Boomstream lists and nobody here made. Nothing of them is ever changed there before somebody takes them
+-- over.
+create table foreign_buyers (
+    foreign_id uuid primary key,
+    course_id bigint not null, -- whose key sees them
+    subscription_code text not null,
+    hash_hmac bytea not null, -- to know it again
+    hash_box bytea not null, -- sealed: (access.foreign_buyers, hash_box, foreign_id)
+    email text not null,
+    ends_at timestamptz, -- null: never
+    activations_left int,
+    left_alone boolean not null default false, -- somebody has said so
+    found_at timestamptz not null default now(),
+    unique (subscription_code, hash_hmac)
+);
+create index foreign_buyers_of_course on foreign_buyers (course_id, email);
+
+-- What an audit found and nobody but a person can put right, as long as it is so.
+create table findings (
+    course_id bigint not null,
+    kind text not null check (kind in ('subscription_gone', 'buyers_missing')),
+    subscription_code text not null default '',
+    buyers int not null default 0,
+    detail text not null default '',
+    since timestamptz not null default now(),
+    primary key (course_id, kind, subscription_code)
+);
+
+-- Progress of replacing codes that several Boomstream projects know. Nobody knows yet whether Boomstream gives one
+-- e-mail a second code: one buyer tries it.
+create table code_moves (
+    is_one boolean primary key default true check (is_one), -- one row
+    state text not null default 'trying' check (state in ('trying', 'going', 'stopped')),
+    course_id bigint, -- of the buyer that stopped it
+    detail text not null default '',
+    since timestamptz not null default now()
+);
+insert into code_moves default values;
+
+create view v_provider_health as
+    select h.course_id, h.ok, h.problem, h.last_ok_at, b.circuit, b.per_second as rate_per_second,
+           coalesce(w.fresh, 0)::int as waiting_fresh, coalesce(w.backfill, 0)::int as waiting_backfill,
+           case when not h.ok then h.reasons end as reasons
+    from provider_health h
+    cross join (select circuit, per_second from call_budgets where provider = 'boomstream') b
+    left join lateral (
+        select count(*) filter (where g.lane = 'fresh') as fresh, count(*) filter (where g.lane = 'backfill') as backfill
+        from grants g
+        where g.course_id = h.course_id and g.state in ('wanted', 'asked', 'failed')) w on true;
+
+create view v_audits as
+    select request_id, course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, findings, detail
+    from audits;
+
+-- How many buyers at Boomstream have yet to get a course's new end of access.
+create view v_ends_to_follow as
+    select course_id, count(*)::int as waiting from buyers where extend and state <> 'closing' group by course_id;
+
+create view v_buyer_requests as select request_id, user_id, course_id, state, detail, at from buyer_requests;
+
+create view v_foreign_buyers as
+    select foreign_id, course_id, subscription_code, email, ends_at, left_alone, found_at from foreign_buyers;
+
+-- Students whose videos play on no further device, by course.
+create view v_used_up as
+    select b.user_id, o.course_id, b.subscription_code, b.used_up_at, b.renew
+    from buyers b cross join lateral (select distinct g.course_id from grants g where g.user_id = b.user_id
+        and g.subscription_code = b.subscription_code and g.state = 'confirmed') o
+    where b.used_up_at is not null and b.state = 'live';
+
+create view v_findings as
+    select course_id, kind, subscription_code, buyers, detail, since from findings
+    union all
+    select course_id, 'foreign_buyers', '', count(*)::int, '', min(found_at) from foreign_buyers where not left_alone
+    group by course_id
+    union all
+    select course_id, 'codes_shared', '', (select count(*)::int from buyers where move_at is not null and state = 'live'), detail, since
+    from code_moves where state = 'stopped';
+
+-- Calls that change something at Boomstream and are still to be made.
+-- Old buyers that stay for a while beside the new ones wait for nobody.
+create view v_waiting_calls as
+    select course_id, count(*) filter (where state = 'wanted')::int as to_open,
+           count(*) filter (where state = 'closing')::int as to_close,
+           count(*) filter (where state = 'live')::int as to_change
+    from buyers where due_at is not null and asked_until is null and (state <> 'closing' or due_at < now() + interval '1 day')
+    group by course_id;
+
+-- The code that opens a student's videos of a subscription; sealed for (access.buyers, hash_box, buyer_id).
+create view v_buyer_hashes as select user_id, subscription_code, buyer_id, hash_box from buyers where state = 'live';

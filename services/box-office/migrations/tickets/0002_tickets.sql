@@ -1,0 +1,227 @@
+-- Each unit that was bought is a ticket, whose signed code can be checked offline. Tickets follow what billing has
+-- sold, and billing refunds those that are returned.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+create table tickets (
+    ticket_id uuid primary key,
+    number integer generated always as identity unique, -- stands in the QR code
+    show_id uuid not null references shows,
+    kind_id uuid not null references kinds,
+    order_id uuid not null,
+    nth smallint not null, -- which piece of the order, from 1
+    buyer_id uuid, -- null, here and for the holder: the account has ended
+    holder_id uuid,
+    holder_name text not null default '', -- of a companion; empty: the name of the holder's account
+    issue smallint not null default 1, -- grows when the ticket is handed over; older codes are refused
+    state text not null default 'valid' check (state in ('valid', 'returned')),
+    created_at timestamptz not null default now(),
+    returned_at timestamptz,
+    -- holder: gave it back, by the seller's scale; staff: had it refunded in full; billing: has refunded one piece;
+    -- order: the whole order is refunded or disputed, and the ticket comes back if the order does
+    returned_by text check (returned_by in ('holder', 'staff', 'billing', 'order')),
+    return_percent smallint not null default 100 check (return_percent between 0 and 100), -- of the price
+    return_asked_by text, -- as in the audit log; null: billing has begun it
+    offer_hash bytea unique, -- SHA-256 of the secret in the link that hands the ticket over
+    request text not null default '' check (request in ('', 'asked', 'declined')), -- for the money back
+    asked_at timestamptz,
+    held_since timestamptz not null default now(),
+    unique (order_id, kind_id, nth)
+);
+create index tickets_by_holder on tickets (holder_id);
+create index tickets_by_buyer on tickets (buyer_id);
+create index tickets_asked_back on tickets (asked_at) where request = 'asked';
+create index tickets_given_back on tickets (order_id, kind_id) where returned_by <> 'order';
+create index tickets_by_show on tickets (show_id);
+
+-- Cancelled shows whose staff have said that all money goes back, also money that is still on its way.
+create table returned_shows (
+    show_id uuid primary key references shows,
+    asked_by text not null -- as in the audit log
+);
+
+-- Ed25519. A ticket is signed by the key that was the newest when the ticket was made; doors get all public keys.
+create table keys (
+    number smallint primary key check (number between 1 and 255), -- one byte of the code
+    public_key bytea not null,
+    private_box bytea not null,
+    created_at timestamptz not null default now(),
+    stolen_at timestamptz
+);
+
+-- Helpers without accounts scan tickets, also offline.
+create table doors (
+    door_id uuid primary key,
+    show_id uuid not null references shows on delete cascade,
+    title text not null,
+    secret_hash bytea not null unique, -- SHA-256 of the secret in the link, which is an HMAC of door_id
+    shows_names boolean not null, -- whoever made the link had the right to read the holders' names
+    created_at timestamptz not null default now(),
+    ended_at timestamptz
+);
+create index doors_by_show on doors (show_id);
+
+-- Only genuine codes of the door's show are stored.
+create table scans (
+    scan_id uuid primary key, -- chosen by the device, so that a scan that is sent twice is stored once
+    door_id uuid not null references doors,
+    ticket_id uuid not null references tickets,
+    is_let_in boolean not null, -- what the device showed
+    -- What we knew against the code when the scan arrived. replaced: the ticket has a newer code.
+    objection text check (objection in ('returned', 'replaced', 'double')),
+    scanned_at timestamptz not null, -- the device's clock, corrected by its difference to ours
+    received_at timestamptz not null default now()
+);
+create index scans_by_ticket on scans (ticket_id);
+create index scans_by_door on scans (door_id);
+
+-- Whether somebody whose right has `days` of recording has anything left to watch.
+create function is_left_to_watch(s shows, days integer) returns boolean
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select s.ends_at > now() or exists (select from stage.v_streams t where t.show_id = s.show_id and t.began_at is not null
+        and (t.ended_at is null or t.ended_at + days * interval '24 hours' > now()))
+$$;
+
+-- Watching uses up one ticket. The holder of several can still hand the others over.
+create function watched_at(t tickets) returns timestamptz
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select w.since from stage.v_watchers w
+    where w.show_id = t.show_id and w.user_id = t.holder_id and t.ticket_id = (
+        select o.ticket_id from tickets o join kinds k using (kind_id)
+        where o.holder_id = t.holder_id and o.show_id = t.show_id and o.state = 'valid' and k.admits_to <> 'door'
+        order by o.held_since, o.number limit 1)
+$$;
+
+create view ticket_facts as
+    select t.ticket_id, t.number, t.show_id, s.number as show_number, s.title as show_title, s.course_id, s.starts_at,
+        s.ends_at, t.kind_id, k.number as kind_number, k.title as kind_title, t.order_id, t.nth, t.buyer_id, t.holder_id,
+        t.holder_name, t.issue, t.state, t.created_at, c.scanned_at, s.state = 'cancelled' as is_cancelled,
+        t.offer_hash is not null and m.may_hand_over as is_offered, t.request, m.may_hand_over,
+        u.is_unused and t.request = '' and (s.starts_at > now() or s.state = 'cancelled') as may_give_back,
+        not s.is_online and k.admits_to <> 'stream' as has_door, v.recording_days, c.watched_at,
+        v.recording_days is not null and t.state = 'valid' and s.state = 'announced'
+            and is_left_to_watch(s, v.recording_days) as may_watch
+    from tickets t
+    join shows s using (show_id)
+    join kinds k using (kind_id)
+    cross join lateral (select case when s.is_live and k.admits_to <> 'door'
+        then coalesce(k.recording_days, s.recording_days) end as recording_days) v -- null: no stream
+    cross join lateral (select min(scanned_at) as scanned_at, case when s.is_live then watched_at(t) end as watched_at
+        from scans where ticket_id = t.ticket_id and is_let_in) c
+    cross join lateral (select t.state = 'valid' and c.scanned_at is null and c.watched_at is null as is_unused) u
+    cross join lateral (select u.is_unused and not k.is_pass and s.state = 'announced' and s.ends_at > now()
+        as may_hand_over) m;
+
+-- A row for each kind of an order whose tickets differ from what is bought, among the orders `among`.
+-- A kind without a show is a season, which has no tickets.
+create function uneven_orders(among uuid[]) returns table (order_id uuid) language sql stable as $$
+    select order_id
+    from (select b.order_id, k.kind_id, k.show_id, b.quantity, b.returned
+        from billing.v_bought_goods b join tickets.kinds k on k.kind_id = b.item_id
+        where b.order_id = any (among) and k.show_id is not null) b
+    full join (select order_id, kind_id, count(*) as made, count(*) filter (where state = 'valid') as valid,
+            count(*) filter (where returned_by = 'order') as suspended
+        from tickets.tickets where order_id = any (among) group by 1, 2) t using (order_id, kind_id)
+    where case when b.quantity is null then t.valid > 0
+        else t.made is distinct from b.quantity or t.suspended > 0 or t.valid > b.quantity - b.returned
+            or t.valid > 0 and b.show_id in (select show_id from tickets.returned_shows) end
+$$;
+
+-- Makes the tickets of one order equal to what is bought. Returns the tickets that it has changed; `what` is made,
+-- restored or returned. The locks hold until the end of the transaction.
+create function level_order(the_order uuid) returns table (changed uuid, what text) language plpgsql as $$
+declare
+    b record;
+    bought uuid[] := '{}';
+begin
+    perform pg_advisory_xact_lock(hashtextextended('tickets/' || the_order, 0));
+    perform from tickets.tickets where order_id = the_order order by ticket_id for update;
+
+    -- Billing may not yet have heard that the buyer's account was joined to another, or has ended.
+    for b in select k.kind_id, k.show_id, g.quantity, g.returned, n.user_id
+        from billing.v_bought_goods g join tickets.kinds k on k.kind_id = g.item_id
+        left join accounts.v_joined_accounts j on j.user_id = g.user_id
+        left join accounts.v_names n on n.user_id = coalesce(j.joined_to, g.user_id)
+        where g.order_id = the_order and k.show_id is not null
+    loop
+        bought := bought || b.kind_id;
+        return query insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)
+            select gen_random_uuid(), b.show_id, b.kind_id, the_order, n, b.user_id, b.user_id
+            from generate_series(1, b.quantity) n
+            where not exists (select from tickets.tickets where order_id = the_order and kind_id = b.kind_id and nth = n)
+            returning ticket_id, 'made';
+        return query update tickets.tickets set state = 'valid', returned_at = null, returned_by = null
+            where order_id = the_order and kind_id = b.kind_id and returned_by = 'order' returning ticket_id, 'restored';
+        -- The seller has refunded pieces. The tickets that are needed most come first here, and stay.
+        return query update tickets.tickets set state = 'returned', returned_at = now(), returned_by = 'billing'
+            where ticket_id in (select ticket_id from tickets.ticket_facts
+                where order_id = the_order and kind_id = b.kind_id and state = 'valid'
+                order by scanned_at is null, holder_id is not distinct from buyer_id, request = 'asked', not is_offered,
+                    holder_name = '', nth
+                offset b.quantity - b.returned)
+            returning ticket_id, 'returned';
+    end loop;
+
+    return query update tickets.tickets set state = 'returned', returned_at = now(), returned_by = 'order'
+        where order_id = the_order and state = 'valid' and kind_id <> all (bought) returning ticket_id, 'returned';
+    return query update tickets.tickets t
+        set state = 'returned', returned_at = now(), returned_by = 'staff', return_asked_by = r.asked_by
+        from tickets.returned_shows r
+        where r.show_id = t.show_id and t.order_id = the_order and t.state = 'valid'
+        returning t.ticket_id, 'returned';
+end $$;
+
+create view v_returned_goods as
+    select order_id, kind_id as item_id, count(*)::integer as pieces,
+        coalesce((array_agg(return_asked_by order by returned_at desc) filter (where return_asked_by is not null))[1],
+            'box-office') as asked_by,
+        array_agg(return_percent::integer order by returned_at, nth) as percents
+    from tickets where returned_by <> 'order' group by order_id, kind_id;
+
+-- Billing's button asks for the money of a whole order, so one ticket that its buyer may not give back removes it.
+create view v_used_goods as
+    select distinct t.order_id, t.kind_id as item_id from tickets t join shows s using (show_id)
+    where t.state = 'valid' and (t.holder_id is distinct from t.buyer_id or s.starts_at <= now() and s.state <> 'cancelled'
+        or exists (select from scans c where c.ticket_id = t.ticket_id and c.is_let_in)
+        or s.is_live and watched_at(t) is not null);
+
+-- Requests for the money back that wait for the seller. A ticket that is scanned meanwhile was used after all.
+create view ticket_requests as
+    select f.ticket_id, f.number, f.show_id, f.show_number, f.show_title, f.course_id, f.starts_at, f.ends_at, f.kind_id,
+        f.kind_number, f.kind_title, f.order_id, f.nth, f.buyer_id, f.holder_id, f.holder_name, f.issue, f.state,
+        f.created_at, f.scanned_at, f.is_cancelled, f.is_offered, f.request, f.may_hand_over, f.may_give_back, t.asked_at,
+        f.has_door, f.recording_days, f.watched_at, f.may_watch
+    from tickets t join ticket_facts f using (ticket_id)
+    where t.request = 'asked' and t.state = 'valid' and f.scanned_at is null and f.watched_at is null;
+
+-- Reads billing's side, so that the fault is told also while the daemon is down.
+create function orders_without_tickets() returns table (course_id bigint, user_id uuid, since timestamptz)
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select s.course_id, b.user_id, b.since
+    from shows s join kinds k using (show_id) join billing.v_bought_goods b on b.item_id = k.kind_id
+    where s.ends_at > now() - interval '1 day' and b.since < now() - interval '1 minute'
+        and not exists (select from tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id)
+$$;
+
+create view tickets_faults as
+    select 'tickets_missing' as kind, course_id, null::uuid as user_id, min(since) as since, count(*) as n,
+        count(distinct user_id) as people, null::text as detail, null::jsonb as reasons
+    from orders_without_tickets() group by course_id;
+
+create view tickets_today as
+    select 'ticket_asked_back' as kind, array[course_id] as courses, asked_at as since,
+        '/admin/events/' || show_id || '/requests' as path, null::text as currency, null::bigint as amount
+    from ticket_requests;
+
+-- The buyer of a ticket that somebody else holds learns nothing about that person. A buyer's `courses` stand in
+-- billing's row of the order.
+create view tickets_personal_data as
+    select holder_id as user_id, jsonb_strip_nulls(jsonb_build_object('ticket', number, 'event', show_title,
+            'kind', kind_title, 'starts_at', starts_at, 'state', state, 'name', nullif(holder_name, ''),
+            'came_in_at', scanned_at, 'refund_request', nullif(request, ''))) as data,
+        case when holder_id is distinct from buyer_id then array[course_id] end as courses
+    from ticket_facts where holder_id is not null
+    union all select buyer_id, jsonb_build_object('ticket', number, 'event', show_title, 'kind', kind_title,
+            'starts_at', starts_at, 'state', 'handed_over'), null
+    from ticket_facts where buyer_id is not null and holder_id is distinct from buyer_id;

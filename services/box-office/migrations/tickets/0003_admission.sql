@@ -1,0 +1,135 @@
+-- Who sees a show, and who is admitted to it, to its stream and to its recording. A season admits to many shows. Where
+-- a seat or a ticket is needed, its holder orders the show's free pass, as do the students of a show for the course.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- The seasons that are good for this show, whenever it takes place.
+create function seasons_for(s shows) returns table (kind_id uuid) language sql stable as $$
+    select k.kind_id from tickets.kinds k where k.season is not null and s.audience = 'tickets' and (k.course_id = s.course_id
+        or k.season_of = 'seller' and exists (select from billing.v_seller_courses a
+            join billing.v_seller_courses b using (seller_id) where a.course_id = k.course_id and b.course_id = s.course_id))
+$$;
+
+-- Runs as its owner, as a view does.
+create function season_holders(s shows) returns table (user_id uuid)
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select b.user_id from seasons_for(s) k join billing.v_bought_goods b on b.item_id = k.kind_id
+    where b.since < s.ends_at and b.until > s.starts_at
+$$;
+
+-- Season holders need a pass for a hall, but not for the stream beside it.
+create view shows_without_pass as
+    select s.show_id from shows s join show_sizes z using (show_id) where not z.needs_pass or s.is_live and not s.is_online;
+
+-- Each person once. `has_asked`: the person has ordered, holds a ticket or a season, or waits.
+create function people_to_tell(of_show uuid) returns table (user_id uuid, has_asked boolean) language sql stable as $$
+    select p.user_id, bool_or(p.has_asked) from (
+        select t.holder_id as user_id, true as has_asked from tickets.tickets t where t.show_id = of_show and t.state = 'valid'
+        union all select o.user_id, true from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
+            where k.show_id = of_show and o.state in ('open', 'paid')
+        union all select w.user_id, true from tickets.kinds k join billing.v_waiting w on w.product_id = k.kind_id
+            where k.show_id = of_show
+        union all select h.user_id, true from tickets.shows s join tickets.shows_without_pass using (show_id)
+            cross join tickets.season_holders(s) h where s.show_id = of_show and s.state <> 'draft'
+        union all select c.user_id, false from tickets.shows s cross join tickets.students_of_course(s.course_id) c
+            where s.show_id = of_show and s.audience = 'course' and s.state <> 'draft') p
+    join accounts.v_students a using (user_id) group by p.user_id
+$$;
+
+-- `sold` and `held` count pieces of paid and of unpaid orders; `waiting` counts people. Income is less refunds.
+create function show_totals(of_show uuid)
+returns table (sold bigint, held bigint, waiting bigint, currencies text[], incomes bigint[]) language sql stable as $$
+    select coalesce(sum(c.sold), 0)::bigint, coalesce(sum(c.held), 0)::bigint,
+        (select count(distinct w.user_id) from tickets.kinds k join billing.v_waiting w on w.product_id = k.kind_id
+         where k.show_id = of_show and w.order_id is null),
+        coalesce(array_agg(c.currency order by c.currency) filter (where c.income > 0), '{}'),
+        coalesce(array_agg(c.income order by c.currency) filter (where c.income > 0), '{}')
+    from (select o.currency, sum(o.quantity - o.returned) filter (where o.state = 'paid') as sold,
+            sum(o.quantity) filter (where o.state = 'open') as held,
+            (sum(o.total - o.refunded) filter (where o.paid_at is not null and not o.is_given))::bigint as income
+        from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
+        where k.show_id = of_show group by o.currency) c
+$$;
+
+-- `person` is the nil uuid for a stranger. Staff who may see the course see more; the daemon knows their rights.
+create function is_shown_to(s shows, person uuid) returns boolean language sql stable as $$
+    select s.state <> 'draft' and (s.audience = 'tickets'
+        or exists (select from tickets.students_of_course(s.course_id) c where c.user_id = person)
+        or exists (select from tickets.tickets t where t.holder_id = person and t.show_id = s.show_id))
+$$;
+
+-- Who has "Events" in the menu.
+create view v_invited as
+    select user_id from all_accounts()
+    where exists (select from shows where state = 'announced' and ends_at > now() and audience = 'tickets')
+    union all select c.user_id from shows s cross join students_of_course(s.course_id) c
+    where s.state = 'announced' and s.ends_at > now() and s.audience = 'course';
+
+create view shows_today as
+    select 'shows' as kind, array[course_id] as courses, created_at as since, null::text as path, null::text as currency,
+        null::bigint as amount
+    from shows
+    union all select 'show_soon', array[course_id], starts_at, '/admin/events/' || show_id, null, null
+    from shows where state = 'announced' and ends_at > now() and starts_at < now() + interval '24 hours'
+    union all select 'show_unrefunded', array[s.course_id], s.changed_at, '/admin/events/' || s.show_id || '/cancel', null, null
+    from shows s where s.state = 'cancelled' and exists (select from tickets t join kinds k using (kind_id)
+        where t.show_id = s.show_id and t.state = 'valid' and k.amount > 0);
+
+-- Runs as its owner, as a view does: a view here can't name those of other slices, which may be migrated later.
+create function admitted_by_course(course bigint, audience text) returns table (user_id uuid, why text)
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select user_id, 'staff' from accounts.v_roles where course_id = course and role = 'author'
+    union select user_id, 'staff' from accounts.v_team_members where course_id = course
+    union all select user_id, 'course' from students_of_course(course) where audience = 'course'
+$$;
+
+-- Who is admitted to a show, a row for each reason: `why` is ticket, course, season or staff. The link of an online
+-- show with limited seats is for those who have taken a seat.
+create view v_admitted as
+    select t.show_id, t.holder_id as user_id, 'ticket' as why
+    from tickets t join shows s using (show_id) where t.state = 'valid' and t.holder_id is not null and s.state = 'announced'
+    union all select s.show_id, a.user_id, a.why
+    from shows s cross join admitted_by_course(s.course_id, s.audience) a
+    where s.state = 'announced' and (a.why = 'staff' or not s.is_online or s.places is null)
+    union all select s.show_id, h.user_id, 'season'
+    from shows s join shows_without_pass using (show_id) cross join season_holders(s) h where s.state = 'announced';
+
+create view v_listing_guests as
+    select k.kind_id as item_id, g.user_id from kinds k join shows s using (show_id)
+    cross join lateral (select user_id from season_holders(s)
+        union all select user_id from students_of_course(s.course_id) where s.audience = 'course') g
+    where k.is_pass and s.state = 'announced' and s.ends_at > now();
+
+create function buyers_of_item(item uuid) returns table (user_id uuid, since timestamptz, until timestamptz)
+language sql stable as $$
+    select user_id, since, until from billing.v_bought_goods where item_id = item
+$$;
+
+-- In plpgsql, which keeps its plan: stage asks every second.
+create function seasons_of_stream(s shows) returns table (kind_id uuid)
+language plpgsql stable rows 1 security definer set search_path = tickets, pg_temp as $$
+begin
+    return query select k.kind_id from seasons_for(s) k
+        where exists (select from shows_without_pass w where w.show_id = s.show_id);
+end $$;
+
+-- A row for each ticket, and for each other reason of v_admitted. `why` is ticket, course, season or staff.
+-- `recording_days` count from the end of the stream. No row ends with the announced end: a stream may run over.
+create view v_stream_rights as
+    select t.show_id, t.holder_id as user_id, 'ticket' as why, coalesce(k.recording_days, s.recording_days) as recording_days
+    from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id
+    where t.state = 'valid' and t.holder_id is not null and s.state = 'announced' and s.is_live and k.admits_to <> 'door'
+    union all select s.show_id, a.user_id, 'staff', s.recording_days
+    from shows s cross join staff_of_course(s.course_id) a where s.state <> 'draft' and s.is_live
+    union all select s.show_id, a.user_id, 'course', s.recording_days
+    from shows s cross join students_of_course(s.course_id) a
+    where s.state = 'announced' and s.is_live and s.audience = 'course' and (not s.is_online or s.places is null)
+    union all select s.show_id, b.user_id, 'season', s.recording_days
+    from shows s cross join seasons_of_stream(s) k cross join buyers_of_item(k.kind_id) b
+    where s.state = 'announced' and s.is_live and b.since < s.ends_at and b.until > s.starts_at;
+
+-- Who may know of a show, although it is for a course's students only.
+create view v_show_insiders as
+    select s.show_id, c.user_id from shows s cross join students_of_course(s.course_id) c where s.audience = 'course'
+    union all select show_id, holder_id from tickets where holder_id is not null;

@@ -1,0 +1,87 @@
+-- Check-in: when an entrance is open, who came in first, and who has attended.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- The people to whom the link of a door with names was shown. A person who leaves the team must not keep reading
+-- holders' names through an entrance's link.
+create table door_readers (
+    door_id uuid not null references doors on delete cascade,
+    user_id uuid not null,
+    primary key (door_id, user_id)
+);
+
+-- True if each of these people has the right `students` now.
+create function door_readers_see_names(of_door uuid, of_course bigint) returns boolean language sql stable as $$
+    select not exists (
+        select from tickets.door_readers r where r.door_id = of_door and not exists (
+            select from accounts.v_roles where user_id = r.user_id
+                and (role in ('admin', 'ops', 'support') or role = 'author' and course_id = of_course)
+            union all select from accounts.v_team_members
+            where user_id = r.user_id and course_id = of_course and rights @> '{students}'))
+$$;
+
+-- A door that is `over` still takes the queues of devices that were offline, for a week.
+create view door_facts as
+    select d.door_id, d.show_id, d.title, d.secret_hash,
+        d.shows_names and door_readers_see_names(d.door_id, s.course_id) as shows_names, d.created_at, w.opens_at, w.closes_at,
+        case when d.ended_at is not null or s.state = 'cancelled' or now() > w.closes_at + interval '7 days' then 'ended'
+            when now() < w.opens_at then 'early' when now() > w.closes_at then 'over' else 'open' end as state
+    from doors d
+    join shows s using (show_id)
+    cross join lateral (select s.starts_at - interval '24 hours' as opens_at, s.ends_at + interval '6 hours' as closes_at) w;
+
+-- Each time that a door let a ticket in. `nth` 1 is the ticket's first entry; the others are doubles.
+create view entries as
+    select d.show_id, c.ticket_id, c.scan_id, c.door_id, d.title as door, c.scanned_at, c.objection,
+        row_number() over (partition by d.show_id, c.ticket_id order by c.scanned_at, c.received_at, c.scan_id) as nth
+    from scans c join doors d using (door_id) where c.is_let_in;
+
+-- Stores a scan of a verified code once, and says what speaks against the code. No row: the door's show has no such
+-- ticket, or the scan was made after the door had closed. `said` is whether the device let the person in; null leaves
+-- that to the objection. A device that has turned red on our objection sends the scan again with `said` false.
+-- The caller has locked the ticket.
+create function take_scan(at_door uuid, id uuid, ticket_number bigint, code_issue bigint, said boolean, made_at timestamptz)
+returns table (objection text, first_at timestamptz, first_door text)
+language plpgsql set search_path = tickets as $$
+declare
+    d door_facts;
+    t tickets;
+    lets_in boolean;
+begin
+    select * into d from door_facts where door_id = at_door;
+    select * into t from tickets where number = ticket_number and show_id = d.show_id;
+    made_at := greatest(least(made_at, now()), d.opens_at);
+    if t.ticket_id is null or made_at > d.closes_at then
+        return;
+    end if;
+    select c.scanned_at, o.title into first_at, first_door from scans c join doors o using (door_id)
+    where c.ticket_id = t.ticket_id and c.is_let_in and c.scan_id <> id order by c.scanned_at limit 1;
+
+    update scans c set is_let_in = c.is_let_in and (said is not false or c.objection is null)
+    where c.scan_id = id and c.door_id = at_door and c.ticket_id = t.ticket_id returning c.objection into objection;
+    if not found then
+        objection := case when t.state <> 'valid' then 'returned' when code_issue <> t.issue then 'replaced'
+            when first_at is not null then 'double' end;
+        lets_in := coalesce(said, objection is null);
+        -- The bound: a door stores ten entries and ten refusals of a ticket.
+        insert into scans (scan_id, door_id, ticket_id, is_let_in, objection, scanned_at)
+        select id, at_door, t.ticket_id, lets_in, objection, made_at
+        where (select count(*) from scans c where c.ticket_id = t.ticket_id and c.door_id = at_door and c.is_let_in = lets_in) < 10
+        on conflict do nothing;
+    end if;
+    return next;
+end $$;
+
+create view door_personal_data as
+    select t.holder_id as user_id, jsonb_build_object('event', s.title, 'door', d.title, 'scanned_at', c.scanned_at,
+        'let_in', c.is_let_in) as data, null::bigint[] as courses
+    from scans c join tickets t using (ticket_id) join shows s using (show_id) join doors d using (door_id)
+    where t.holder_id is not null;
+
+-- Each valid ticket. `came_at`: when a door first let the ticket in, or its holder began to watch.
+create view attendances as
+    select t.ticket_id, t.number, t.show_id, t.holder_id, t.holder_name, k.title as kind, k.amount = 0 as is_free,
+        least((select min(scanned_at) from scans where ticket_id = t.ticket_id and is_let_in),
+            case when s.is_live then watched_at(t) end) as came_at
+    from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid';

@@ -1,0 +1,134 @@
+-- Authors also sell manual work, such as a review or a consultation. A package gives its buyer some units a day. Using
+-- one creates a task, and a worker does it.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+create table packages (
+    package_id uuid primary key,
+    course_id bigint not null,
+    title text not null,
+    about text not null default '',
+    category text not null default '',
+    units_a_day int not null check (units_a_day > 0),
+    features text[] not null default '{}', -- lines that the author writes, as buyers read them
+    ranges text[] not null default '{}', -- the same: "5 to 20 pages"
+    address_kinds text[] not null default '{}', -- of what the buyer may give a link to; empty: no link is asked for
+    takes_file boolean not null default false,
+    fields jsonb not null default '[]', -- what else the buyer fills in: [{"name": "Group", "required": true}]
+    lease_seconds int not null check (lease_seconds > 0),
+    most_tries int not null check (most_tries > 0),
+    -- after the first try that failed; then twice as long each time
+    retry_seconds int not null check (retry_seconds >= 0),
+    due_seconds int check (due_seconds > 0), -- after the unit was used; null: nothing was promised
+    created_at timestamptz not null default now()
+);
+create index packages_by_course on packages (course_id);
+
+-- The day in which a buyer last used a unit, as it was when they used it. Whoever uses one locks the row: they are
+-- served one by one.
+create table buyer_days (
+    user_id uuid not null,
+    package_id uuid not null references packages,
+    day date,
+    ends_at timestamptz,
+    primary key (user_id, package_id)
+);
+
+-- Rows change several times within minutes, and workers look for the oldest that waits: what is dead must not pile up
+-- there.
+create table tasks (
+    task_id uuid primary key, -- chosen by whoever uses the unit: sent twice, it is one task
+    number bigint generated always as identity unique, -- what people name to each other
+    package_id uuid not null references packages,
+    order_id uuid not null, -- the purchase that its unit is of
+    user_id uuid not null, -- the buyer; a pseudonym, once the account has gone
+    day date not null, -- the buyer's, whose unit it is
+    address text not null default '',
+    words text not null default '',
+    fields jsonb not null default '{}', -- {"Group": "B2"}
+    state text not null default 'waiting' check (state in ('waiting', 'leased', 'done', 'failed', 'cancelled')),
+    tries int not null default 0, -- leases that came to nothing
+    free_at timestamptz not null default now(), -- while it waits: when it may be leased
+    due_at timestamptz,
+    token bigint not null default 0, -- of the last lease: whoever shows an older one is late
+    worker_id uuid, -- who has it, or had it last
+    begun boolean not null default false, -- the worker has said that it is at it
+    leased_at timestamptz,
+    leased_until timestamptz,
+    created_at timestamptz not null default now(),
+    ended_at timestamptz,
+    external_id text, -- the id that a worker of the older system has for the task
+    check (state <> 'leased' or (worker_id is not null and leased_at is not null and leased_until is not null)),
+    check ((ended_at is null) = (state in ('waiting', 'leased')))
+) with (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_cost_delay = 0);
+create index tasks_waiting on tasks (package_id, free_at) where state = 'waiting';
+create index tasks_leased on tasks (leased_until) where state = 'leased';
+create index tasks_by_order on tasks (order_id, package_id, day) where state <> 'cancelled';
+create index tasks_by_user on tasks (user_id, number);
+create index tasks_by_package on tasks (package_id, number);
+
+create table files (
+    task_id uuid primary key references tasks on delete cascade,
+    name text not null,
+    content bytea not null
+);
+
+-- What became of each lease, once it has ended.
+create table lease_ends (
+    token bigint primary key,
+    task_id uuid not null,
+    worker_id uuid, -- null: it was cancelled before anybody had it
+    leased_at timestamptz not null,
+    ended_at timestamptz not null,
+    outcome text not null check (outcome in ('done', 'failed', 'expired', 'cancelled')),
+    said text not null default '' -- the result, or why there is none
+);
+create unique index leases_one_result on lease_ends (task_id) where outcome = 'done';
+create index leases_by_task on lease_ends (task_id, token);
+create index leases_by_worker on lease_ends (worker_id, ended_at);
+
+create table workers (
+    worker_id uuid primary key, -- the API key, or somebody's account; all zeros: the admin token
+    user_id uuid, -- whose it is
+    name text not null default '',
+    last_seen_at timestamptz not null default now(),
+    silent_since timestamptz -- it let a lease run out and was not heard of since: its author was told
+);
+
+-- Storage is limited. Files are summed on upload; texts are too many for that, so a timer measures them.
+create table text_sizes (
+    package_id uuid primary key references packages on delete cascade,
+    bytes bigint not null -- of the package's tasks and results, rows included
+);
+
+-- Only tasks that belong to a lesson or reply to an answer have a row.
+create table task_topics (
+    task_id uuid primary key references tasks on delete cascade,
+    lesson_id bigint, -- Stepik's, in the package's course
+    lesson_title text not null default '', -- as it was when the task was sent
+    reply_to uuid references tasks on delete set null
+);
+create index task_topics_by_earlier on task_topics (reply_to) where reply_to is not null;
+
+-- The last notice of waiting work in each course.
+create table waiting_notices (
+    course_id bigint primary key,
+    told_at timestamptz not null
+);
+
+create sequence lease_tokens;
+
+-- A task with what people read beside it. "fulfilment.lease" adds the same to the tasks that it has just changed.
+create view task_rows as
+    select t.task_id, t.number, t.package_id, t.order_id, t.user_id, t.day, t.address, t.words, t.fields, t.state,
+        t.tries, t.free_at, t.due_at, t.token, t.worker_id, t.begun, t.leased_at, t.leased_until, t.created_at,
+        t.ended_at, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
+        coalesce(w.name, '') as worker
+    from tasks t join packages p using (package_id) left join files f using (task_id)
+    left join lease_ends l on l.token = t.token left join workers w on w.worker_id = t.worker_id;
+
+-- The course's authors, and the members of its team who check homework.
+create function checkers_of(course bigint) returns table (user_id uuid) language sql stable as $$
+    select user_id from accounts.v_roles where role = 'author' and course_id = course
+    union select user_id from accounts.v_team_members where course_id = course and 'homework' = any (rights) $$;

@@ -1,0 +1,46 @@
+-- What other slices read.
+
+-- Published for billing: what can be sold.
+create view v_goods as
+    select package_id as item_id, course_id, title, '/work?package=' || package_id as path from packages;
+
+-- `courses` keeps an author out of the account of somebody who has sent work to others.
+create view v_personal_data as
+    select t.user_id, jsonb_strip_nulls(jsonb_build_object('package', p.title, 'created_at', t.created_at, 'address', t.address,
+        'words', t.words, 'fields', t.fields, 'file', f.name, 'state', t.state, 'ended_at', t.ended_at, 'answer', l.said,
+        'lesson', nullif(o.lesson_title, ''))) as data,
+        array[p.course_id] as courses
+    from tasks t join packages p using (package_id) left join files f using (task_id) left join task_topics o using (task_id)
+    left join lease_ends l on l.token = t.token;
+
+-- Published for web-gateway: what stands below a lesson. The paths are those of domain/paths.hpp.
+create view v_lesson_tasks as
+    select t.user_id, p.course_id, o.lesson_id, t.number, t.state, coalesce(t.ended_at, t.created_at) as changed_at,
+        left(coalesce(case when o.reply_to is not null then nullif(t.words, '') end,
+            nullif(t.address, ''), f.name, nullif(t.words, ''), p.title), 120) as sent,
+        case when t.state = 'done' then coalesce(l.said, '') else '' end as answer,
+        '/work?task=' || t.task_id as path, '/work?package=' || t.package_id || '&reply_to=' || t.task_id as reply_path
+    from tasks t join task_topics o using (task_id) join packages p using (package_id) left join files f using (task_id)
+    left join lease_ends l on l.token = t.token
+    where t.state <> 'cancelled' and o.lesson_id is not null;
+
+-- Buyers read before they pay how much a package gives a day, and how soon the answer comes.
+create view v_allowances as select package_id as item_id, units_a_day, due_seconds from packages;
+
+-- Published for billing: a purchase whose try is used has no button for a refund.
+create view v_used_units as
+    select order_id, package_id as item_id from tasks where state not in ('cancelled', 'failed');
+
+create view v_today as
+    select 'homework' as kind, array[p.course_id] as courses, t.created_at as since,
+           '/admin/work/tasks/' || t.task_id as path, null::text as currency, null::bigint as amount
+    from tasks t join packages p using (package_id) where t.state = 'waiting'
+    union all
+    select 'packages', array[course_id], created_at, null, null, null from packages;
+
+-- Purchases that have no unit left before `ends_at`. Rarer reasons for having none are told only by /work.
+create view v_used_days as
+    select d.user_id, t.order_id, d.package_id as item_id, d.ends_at
+    from buyer_days d join tasks t using (user_id, package_id, day) join packages p using (package_id)
+    where d.ends_at > now() and t.state <> 'cancelled'
+    group by d.user_id, t.order_id, d.package_id, d.ends_at, p.units_a_day having count(*) >= p.units_a_day;

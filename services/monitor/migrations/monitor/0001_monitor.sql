@@ -1,0 +1,88 @@
+-- Whether events get lost, whether the student's path works from end to end, and how fast videos open.
+
+-- How far the event log was read. Begins with what happens from now on.
+create table place_in_log (
+    is_the_one boolean primary key default true check (is_the_one),
+    xid xid8 not null,
+    seq bigint not null
+);
+insert into place_in_log (xid, seq) values (pg_snapshot_xmin(pg_current_snapshot()), 0);
+
+-- Events that came into a queue, and those that people have dropped from its dead letters.
+create table arrivals (
+    queue text not null,
+    hour timestamptz not null,
+    came int not null default 0,
+    dropped int not null default 0,
+    primary key (queue, hour)
+);
+
+-- Events whose work has left no trace yet. Rows live for moments.
+create table awaited (
+    event_id uuid not null,
+    queue text not null,
+    type text not null,
+    came_at timestamptz not null,
+    course_id bigint,
+    lesson_id bigint,
+    stepik_user_id bigint,
+    request_id uuid,
+    parked_at timestamptz, -- it was among the dead letters at that time
+    helped_at timestamptz, -- when monitor asked to check the student of a lost pass again
+    primary key (event_id, queue)
+);
+
+-- Videos that a pass has opened, with their clocks and nobody's name.
+create table videos (
+    grant_id uuid primary key,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    passed_after timestamptz,
+    passed_before timestamptz,
+    seen_at timestamptz not null,
+    asked_at timestamptz,
+    confirmed_at timestamptz not null,
+    told_at timestamptz,
+    exported_at timestamptz -- a collector of traces has it
+);
+create index videos_by_time on videos (confirmed_at);
+
+-- The canary student's rounds. What opens a lesson to them is that a round says so, until it says no more.
+create table rounds (
+    round_id uuid primary key, -- the request by which Stepik was asked, too
+    user_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint, -- null: there is no video to try
+    began_at timestamptz not null default now(),
+    opened_at timestamptz,
+    closed_at timestamptz,
+    ended_at timestamptz,
+    piece text not null default '', -- that broke
+    detail text not null default ''
+);
+create index rounds_by_time on rounds (began_at);
+create index rounds_open on rounds (user_id) where opened_at is not null and closed_at is null;
+
+-- When something did not work for students.
+create table outages (
+    part text not null,
+    began_at timestamptz not null default now(),
+    ended_at timestamptz,
+    primary key (part, began_at)
+);
+create unique index outages_open on outages (part) where ended_at is null;
+
+-- It ends by itself should nobody be there to end it.
+create view v_entitlements as
+    select user_id, course_id, lesson_id, opened_at as since, opened_at + interval '10 minutes' as until, 'canary' as source,
+           false as by_rule, null::text as cause
+    from rounds where opened_at is not null and closed_at is null;
+
+-- An outage concerns every author, so Today shows it.
+create view v_today as
+    select 'outages' as kind, null::bigint[] as courses, began_at as since, '/admin/trouble' as path,
+           null::text as currency, null::bigint as amount
+    from outages where ended_at is null;
+
+-- The canary student gets no certificate and is on no leaderboard.
+create view v_canary as select user_id from rounds order by began_at desc limit 1;

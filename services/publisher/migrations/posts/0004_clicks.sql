@@ -1,0 +1,48 @@
+-- What each post has brought, also where the author has pasted its text by hand.
+
+-- A text of a post that the author has copied for a place where no bot posts. Its link counts by itself.
+create table copies (
+    post_id uuid not null references posts on delete cascade,
+    place text not null check (place in ('max', 'vk', 'other')),
+    variant smallint not null check (variant in (1, 2)),
+    -- One character longer than a placement's code, so the two never meet.
+    code text not null unique default 'c' || left(replace(gen_random_uuid()::text, '-', ''), 12),
+    created_at timestamptz not null default now(),
+    primary key (post_id, place, variant)
+);
+
+create table clicks (
+    code text not null,
+    hour timestamptz not null, -- 'epoch' holds the sum of all hours that are older than 90 days
+    post_id uuid not null references posts on delete cascade,
+    clicks integer not null,
+    primary key (code, hour)
+);
+create index clicks_by_post on clicks (post_id);
+
+-- Keeps a visitor from counting twice within a day. The mark is 24 bits of a keyed hash: it differs from link to link,
+-- and hundreds of IPv4 addresses share each value.
+create table click_marks (
+    code text not null,
+    mark integer not null,
+    hour timestamptz not null,
+    primary key (code, mark)
+);
+
+-- Every /p/<code>. `is_out`: readers can have the link. Before that, only the author's previews have it.
+create view links as
+    select code, post_id, variant, channel_id, 'telegram' as place, url,
+        state in ('asked', 'sent', 'unsure') or sent_at is not null as is_out
+    from placements
+    union all
+    select code, post_id, variant, null, place, null, true from copies;
+
+-- The reader waits for this call, so it gives up on a lock soon.
+create function count_click(of_code text, by_mark integer) returns void language plpgsql set lock_timeout = '500ms' as $$
+begin
+    with link as (select code, post_id from posts.links where code = of_code and is_out),
+    marked as (insert into posts.click_marks select code, by_mark, date_trunc('hour', now(), 'UTC') from link
+        on conflict do nothing returning hour)
+    insert into posts.clicks as c (code, hour, post_id, clicks) select code, hour, post_id, 1 from link, marked
+    on conflict (code, hour) do update set clicks = c.clicks + 1;
+end $$;

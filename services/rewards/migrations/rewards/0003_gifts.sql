@@ -1,0 +1,110 @@
+-- An author thanks students with gifts in Telegram, by hand or by a rule, within a budget.
+
+-- A transaction that spends Stars locks the bot's row first. The other columns are the last plan, for Today.
+create table gift_bots (
+    bot text primary key, -- its name in telegram.v_bots
+    courses bigint[] not null default '{}', -- the Stars belong to the authors of all of these
+    for_finishers bigint[] not null default '{}', -- the prices of the gifts that wait for the author's word
+    for_new_gifts bigint[] not null default '{}',
+    waiting_since timestamptz
+);
+
+-- A row for each change of a gift in a bot's catalogue. No row changes.
+create table sightings (
+    sighting_id bigint generated always as identity primary key,
+    bot text not null references gift_bots,
+    gift_id text not null,
+    seen_at timestamptz not null default now(),
+    is_listed boolean not null, -- false: the gift has left the catalogue
+    is_new boolean not null, -- the bot has never seen this id; false for the bot's first catalogue
+    emoji text not null,
+    stars bigint not null,
+    remaining bigint, -- null: unlimited
+    total bigint
+);
+create index sightings_by_gift on sightings (bot, gift_id, sighting_id);
+
+create table gift_watchers (
+    bot text not null references gift_bots,
+    user_id uuid not null, -- is told of new gifts
+    primary key (bot, user_id)
+);
+
+-- Students who have been asked to open the bot, so that it can send them a gift.
+create table gift_invitations (
+    bot text not null references gift_bots,
+    user_id uuid not null,
+    primary key (user_id, bot)
+);
+
+-- domain/gifts/rule.hpp explains the columns.
+create table gift_rules (
+    rule_id uuid primary key,
+    bot text not null references gift_bots,
+    occasion text not null check (occasion in ('certificate', 'new_gift')),
+    course_id bigint,
+    gift_id text,
+    stars_from bigint,
+    stars_to bigint,
+    total_from bigint,
+    total_to bigint,
+    channel text check (channel is not null or occasion = 'certificate'),
+    text text not null,
+    stars_a_day bigint,
+    gifts_a_person bigint,
+    stars_in_all bigint,
+    asks_first boolean not null default true,
+    since timestamptz not null default now(),
+    version integer not null default 1,
+    stopped_by text,
+    author_id uuid, -- who changed the rule last, and gets its notices
+    changed_at timestamptz not null default now(), -- refusals in a row are counted from here
+    low_since timestamptz, -- the author has been told that the Stars run out
+    check (asks_first or (stars_a_day, stars_in_all, author_id) is not null)
+);
+
+create table purchases (
+    purchase_id uuid primary key,
+    bot text not null references gift_bots,
+    rule_id uuid references gift_rules on delete set null, -- null: by hand
+    -- The occasion: this person has finished these courses, or this gift is new.
+    user_id uuid, -- null also once the account has ended
+    courses bigint[] not null, -- sorted; empty for a new gift
+    new_gift_id text,
+    occasion_at timestamptz not null,
+    channel text, -- the receiver; null: the person
+    holds_occasion boolean not null default true, -- false after a failure that allows another try
+    gift_id text not null,
+    emoji text not null,
+    stars bigint not null,
+    state text not null check (state in ('asked', 'unknown', 'done', 'refused', 'not_done', 'skipped')),
+    reason text, -- domain/gifts/reasons.hpp
+    detail text not null default '', -- Telegram's words
+    asked_at timestamptz not null default now(),
+    answered_at timestamptz
+);
+create unique index purchases_once on purchases (user_id, courses, new_gift_id, channel) nulls not distinct
+    where holds_occasion and (user_id is not null or new_gift_id is not null);
+create index purchases_by_bot on purchases (bot, purchase_id);
+create index purchases_by_user on purchases (user_id);
+create index purchases_by_occasion on purchases (occasion_at);
+create index purchases_by_rule on purchases (rule_id, answered_at);
+
+create view gifts_personal_data as
+    select user_id, jsonb_build_object('gift', emoji, 'stars', stars, 'for_courses', courses, 'state', state,
+        'at', asked_at) as data, null::bigint[] as courses
+    from purchases where user_id is not null and channel is null and state <> 'skipped'
+    union all
+    select user_id, jsonb_build_object('told_of_new_gifts_of_bot', bot), null from gift_watchers
+    union all
+    select user_id, jsonb_build_object('asked_to_open_bot', bot), null from gift_invitations;
+
+create view gifts_today as
+    select 'gift_finishers' as kind, courses, waiting_since as since, '/admin/gifts?bot=' || bot as path,
+        'XTR' as currency, unnest(for_finishers) as amount
+    from gift_bots
+    union all
+    select 'gift_news', courses, waiting_since, '/admin/gifts?bot=' || bot, 'XTR', unnest(for_new_gifts) from gift_bots
+    union all
+    select 'gift_rules', b.courses, r.changed_at, '/admin/gifts/rules/' || r.rule_id, null, null
+    from gift_rules r join gift_bots b using (bot) where r.stopped_by is not null;

@@ -1,0 +1,295 @@
+-- A streamed show has one stream, from its announcement to its recording. Its state follows the encoder and the clock,
+-- even when a hook of the origin is lost.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- The row is made when it is first needed. Until then the stream is waiting.
+create table streams (
+    show_id uuid primary key,
+    state text not null default 'waiting' check (state in ('waiting', 'rehearsal', 'live', 'away', 'over')),
+    state_since timestamptz not null default now(),
+    began_at timestamptz, -- when the stream first became live
+    ended_at timestamptz,
+    planned_at timestamptz, -- the start that was announced when the stream began or ended
+    key_salt uuid not null default gen_random_uuid(), -- the key is an HMAC of the salt
+    encoder_id bigint, -- the origin's number of the one connection that may send
+    encoder_since timestamptz, -- set until the origin is known to have no connection for this show
+    told_away_since timestamptz, -- the `state_since` of the last absence of which the staff were told
+    created_at timestamptz not null default now(),
+    check ((state = 'over') = (ended_at is not null))
+);
+
+-- Each change of a stream's state. A state lasts until the next row of the show.
+create table stream_states (
+    show_id uuid not null references streams on delete cascade,
+    state text not null,
+    at timestamptz not null default clock_timestamp(),
+    primary key (show_id, at)
+);
+
+create table origin_health (
+    is_single boolean primary key default true check (is_single),
+    answered_at timestamptz,
+    silent_since timestamptz
+);
+insert into origin_health default values;
+
+-- What the present encoder sends, as the origin saw it last.
+create table arrivals (
+    show_id uuid primary key references streams on delete cascade,
+    width integer not null,
+    height integer not null,
+    frame_rate integer not null, -- 0: the encoder does not say
+    video_codec text not null, -- empty: none, or one that the origin does not know
+    audio_codec text not null,
+    kbit_per_second integer not null,
+    keyframe_seconds double precision, -- null: no segment is whole yet
+    bytes bigint not null,
+    grown_at timestamptz not null default now(), -- when `bytes` last changed
+    peak_db double precision, -- of the last segments; 0 is the loudest
+    measured_at timestamptz, -- when an instance last claimed the measuring of the sound
+    heard_at timestamptz -- when the sound was last more than silence
+);
+
+-- A take is one run of the browser's recorder, which one ffmpeg reads from its first byte. A show keeps its last take.
+-- A browser sends its video to any instance, but only the one beside the origin runs ffmpeg. Takes and their chunks are
+-- unlogged: chunks stay for a moment, and a page whose take is gone begins a new one.
+create unlogged table takes (
+    show_id uuid primary key references streams on delete cascade,
+    take_id uuid not null unique default gen_random_uuid(),
+    filming_id uuid not null, -- chosen by the page when the author presses the button
+    take bigint not null, -- counts the takes of one filming from 0
+    container text not null check (container in ('matroska', 'mp4')),
+    is_h264 boolean not null,
+    next_piece bigint not null default 0,
+    piece_at timestamptz not null default now(),
+    fed_since timestamptz, -- when an instance claimed the take
+    encoder_id bigint, -- as in `streams`, once the origin has admitted the take's ffmpeg
+    outcome text check (outcome in ('lost', 'busy'))
+);
+
+-- Pieces that wait for ffmpeg. An empty piece ends the take.
+create unlogged table take_pieces (
+    take_id uuid not null references takes (take_id) on delete cascade,
+    piece bigint not null,
+    bytes bytea not null,
+    received_at timestamptz not null default now(),
+    primary key (take_id, piece)
+);
+alter table take_pieces alter bytes set storage external; -- video does not compress
+
+-- Who has seen a stream key. A person who leaves the team must not be able to stream with a copy.
+create table key_readers (
+    show_id uuid not null references streams on delete cascade,
+    user_id uuid not null,
+    key_salt uuid not null, -- of the key that was shown last
+    primary key (show_id, user_id)
+);
+
+-- Whoever sets `state` gets the times and the history with it. The key and the encoder end with the stream.
+create function note_stream_state() returns trigger language plpgsql as $$
+begin
+    new.state_since := now();
+    new.ended_at := case when new.state = 'over' then coalesce(new.ended_at, now()) end;
+    new.began_at := case when new.state = 'live' then coalesce(new.began_at, now())
+        when new.state <> 'waiting' then new.began_at end;
+    new.planned_at := case when new.state not in ('waiting', 'rehearsal') then
+        coalesce(new.planned_at, (select starts_at from tickets.v_shows where show_id = new.show_id)) end;
+    if new.state = 'over' then
+        new.key_salt := gen_random_uuid();
+        new.encoder_id := null;
+    end if;
+    insert into stage.stream_states (show_id, state) values (new.show_id, new.state);
+    return new;
+end $$;
+create trigger state_noted before update of state on streams
+    for each row when (old.state <> new.state) execute function note_stream_state();
+
+-- A cancelled show is over at once, whatever its row says.
+create function live_shows() returns table (
+    show_id uuid, number integer, course_id bigint, title text, starts_at timestamptz, ends_at timestamptz,
+    time_zone text, poster_path text, is_cancelled boolean, state text, began_at timestamptz, ended_at timestamptz)
+language sql stable as $$
+    select s.show_id, s.number, s.course_id, s.title, s.starts_at, s.ends_at, s.time_zone, s.poster_path,
+        s.state = 'cancelled', case when s.state = 'cancelled' then 'over' else coalesce(t.state, 'waiting') end,
+        t.began_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.changed_at end)
+    from tickets.v_shows s left join stage.streams t using (show_id) where s.is_live
+$$;
+
+create function state_with_encoder(state text, starts_at timestamptz) returns text language sql stable as $$
+    select case when state = 'waiting' and starts_at > now() + interval '30 minutes' then 'rehearsal'
+        when state in ('waiting', 'away') then 'live' else state end
+$$;
+
+create function state_without_encoder(state text) returns text language sql immutable as $$
+    select case state when 'live' then 'away' when 'rehearsal' then 'waiting' else state end
+$$;
+
+-- What the clock and the show's changes do to the streams.
+create function advance_streams() returns void language sql as $$
+    with due as (
+        select t.show_id, t.state as seen, case
+            when s.state = 'cancelled' then 'over'
+            when t.state in ('away', 'over') and s.starts_at > greatest(t.planned_at, now() + interval '30 minutes')
+                then 'waiting' -- the show was put off
+            when t.state = 'away' and now() > greatest(t.state_since, s.starts_at) + interval '30 minutes' then 'over'
+            when s.is_live is not true then stage.state_without_encoder(t.state)
+            when t.state = 'rehearsal' and s.starts_at <= now() then 'live'
+            else t.state end as state, s.is_live is true as is_live
+        from stage.streams t left join tickets.v_shows s using (show_id)
+        where t.state <> 'over' or s.starts_at > now())
+    update stage.streams t set state = d.state, encoder_id = case when d.is_live then t.encoder_id end
+    from due d where d.show_id = t.show_id and t.state = d.seen and d.state <> d.seen
+$$;
+
+-- The origin has not answered. After five seconds of that, viewers have no picture. The encoder stays allowed, in
+-- case only the way from here to the origin is broken.
+create function note_silent_origin() returns void language sql as $$
+    update stage.origin_health set silent_since = now() where silent_since is null;
+    update stage.streams set state = stage.state_without_encoder(state)
+    from stage.origin_health
+    where encoder_id is not null and state in ('live', 'rehearsal')
+        and greatest(silent_since, encoder_since) < now() - interval '5 seconds'
+$$;
+
+-- Makes the streams equal to the origin's answer, which was asked for at `asked_at`. `seen` has an object for each
+-- connection that sends: `name`, `client_id` and the first columns of `arrivals`. Returns the connections to drop.
+create function compare_with_origin(seen jsonb, asked_at timestamptz) returns table (name text, client_id bigint)
+language plpgsql as $$
+declare
+    t record;
+    found_one jsonb;
+    is_hanging boolean;
+begin
+    update stage.origin_health set answered_at = now(), silent_since = null;
+    for t in select * from stage.streams where encoder_since is not null order by show_id for no key update loop
+        select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
+        if (found_one->>'client_id')::bigint = t.encoder_id then
+            insert into stage.arrivals as a (show_id, width, height, frame_rate, video_codec, audio_codec,
+                kbit_per_second, keyframe_seconds, bytes)
+            select t.show_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds, bytes
+            from jsonb_populate_record(null::stage.arrivals, found_one)
+            on conflict (show_id) do update set (width, height, frame_rate, video_codec, audio_codec, kbit_per_second,
+                keyframe_seconds, bytes, grown_at) = (excluded.width, excluded.height, excluded.frame_rate,
+                excluded.video_codec, excluded.audio_codec, excluded.kbit_per_second, excluded.keyframe_seconds,
+                excluded.bytes, case when a.bytes = excluded.bytes then a.grown_at else now() end)
+            returning a.grown_at < asked_at - interval '15 seconds' into is_hanging;
+            -- The origin's own drop_idle_publisher misses a connection that has never sent a frame.
+            update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
+            where show_id = t.show_id and is_hanging;
+            update stage.streams u set state = stage.state_with_encoder(u.state, s.starts_at) from tickets.v_shows s
+            where u.show_id = t.show_id and s.show_id = t.show_id and not is_hanging and u.state in ('waiting', 'away');
+        elsif t.encoder_since < asked_at - interval '5 seconds' then
+            update stage.streams set state = stage.state_without_encoder(state)
+            where show_id = t.show_id and encoder_id is not null;
+            -- Until netcall_timeout has passed, an encoder may still wait for the answer of its hook.
+            update stage.streams set encoder_id = null, encoder_since = null
+            where show_id = t.show_id and found_one is null
+                and (encoder_id is null or encoder_since < asked_at - interval '30 seconds');
+        end if;
+    end loop;
+    return query select e->>'name', (e->>'client_id')::bigint from jsonb_array_elements(seen) e
+        where not exists (select from stage.streams u
+            where u.encoder_id = (e->>'client_id')::bigint and u.show_id::text = e->>'name');
+end $$;
+
+-- `findings` name what the author should change; openapi.yaml lists the names.
+create view judged_arrivals as
+    select a.show_id, width, height, nullif(frame_rate, 0) as frame_rate, video_codec, audio_codec, kbit_per_second,
+        round(keyframe_seconds::numeric, 1)::double precision as keyframe_seconds, round(peak_db)::integer as peak_db,
+        array_remove(array[
+            case when video_codec <> 'H264' then 'video_codec' end,
+            case when keyframe_seconds >= 1.5 or keyframe_seconds is null and video_codec = 'H264'
+                and t.encoder_since < now() - interval '15 seconds' then 'rare_keyframes' end,
+            case when least(width, height) > 1080 then 'large_picture' end,
+            case when kbit_per_second > 5000 then 'high_bit_rate' end,
+            case when audio_codec = '' then 'no_sound' when audio_codec <> 'AAC' then 'audio_codec'
+                when peak_db is not null and coalesce(heard_at < now() - interval '30 seconds', true) then 'silence'
+                when peak_db >= -0.1 then 'too_loud' end], null) as findings
+    from arrivals a join streams t using (show_id)
+    where t.encoder_id is not null and t.state in ('rehearsal', 'live') and a.bytes > 0;
+
+-- Streams that run, or whose show begins within three hours.
+create function near_streams() returns table (
+    show_id uuid, course_id bigint, starts_at timestamptz, changed_at timestamptz, state text)
+language sql stable security definer set search_path = stage, pg_temp as $$
+    select show_id, s.course_id, s.starts_at, s.changed_at, coalesce(t.state, 'waiting')
+    from tickets.v_shows s left join streams t using (show_id)
+    where s.is_live and s.state <> 'cancelled' and t.state is distinct from 'over'
+        and (t.state in ('live', 'away') or s.starts_at < now() + interval '3 hours' and s.ends_at > now())
+$$;
+
+-- The origin's last answer also grows old while no stage runs, and then no encoder is let in either.
+create view studio_faults as
+    select 'origin_away' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
+        null::bigint as people, null::text as detail, null::jsonb as reasons
+    from near_streams(), origin_health
+    where greatest(answered_at, changed_at) < now() - interval '1 minute' group by course_id;
+
+create view studio_today as
+    select 'stream_soon' as kind, array[course_id] as courses, starts_at as since,
+        '/admin/events/' || show_id || '/live' as path, null::text as currency, null::bigint as amount
+    from near_streams() where state in ('waiting', 'rehearsal')
+    union all select 'stream_running', array[course_id], starts_at, '/admin/events/' || show_id || '/live', null, null
+    from near_streams() where state in ('live', 'away');
+
+create function end_take(the_take uuid, why text) returns text language sql as $$
+    update stage.takes set outcome = coalesce(outcome, why) where take_id = the_take;
+    delete from stage.take_pieces where take_id = the_take;
+    select why
+$$;
+
+-- Answers 'begun' (the first piece after the button), 'taken' (also for a piece that comes again), 'aired' (taken, and
+-- the take is the stream's picture), 'lost' or 'busy' (the page begins a new take), or 'replaced' (another page or
+-- encoder sends now, and the page stops).
+-- Only the author's button takes a stream from another sender: else two senders would push each other out for ever.
+create function accept_piece(the_show uuid, the_filming uuid, the_take bigint, the_piece bigint, the_container text,
+    has_h264 boolean, the_bytes bytea) returns text language plpgsql as $$
+declare
+    t stage.takes;
+    is_pressed boolean := false;
+begin
+    perform pg_advisory_xact_lock(hashtextextended('stage.takes/' || the_show, 0));
+    select * into t from stage.takes where show_id = the_show for no key update;
+    if (t.filming_id, t.take) is distinct from (the_filming, the_take) then
+        if t.filming_id = the_filming and the_take < t.take then
+            return 'lost';
+        end if;
+        is_pressed := the_take = 0 and the_piece = 0;
+        if not is_pressed and (t.filming_id <> the_filming or exists (
+            select from stage.streams s where s.show_id = the_show and s.encoder_id <> t.encoder_id)) then
+            return 'replaced';
+        elsif the_piece > 0 then
+            return 'lost';
+        end if;
+        delete from stage.takes where show_id = the_show;
+        -- Pieces of pages that went away before an instance took them.
+        delete from stage.take_pieces where (take_id, piece) in (select take_id, piece from stage.take_pieces
+            where received_at < now() - interval '1 minute' for update skip locked);
+        insert into stage.takes (show_id, filming_id, take, container, is_h264)
+        values (the_show, the_filming, the_take, the_container, has_h264) returning * into t;
+    end if;
+
+    if t.outcome is not null then
+        return t.outcome;
+    elsif the_piece < t.next_piece then
+        return 'taken';
+    elsif the_piece > t.next_piece then
+        return stage.end_take(t.take_id, 'lost');
+    end if;
+    -- Pieces that nobody fetches: the take's instance has died or is too slow, or no instance has room for the take.
+    -- No camera makes 32 MB in that time.
+    if exists (select from stage.take_pieces p where p.take_id = t.take_id and case when t.fed_since is null
+        then p.received_at < now() - interval '10 s' else greatest(p.received_at, t.fed_since) < now() - interval '4 s' end)
+        or (select sum(length(p.bytes)) from stage.take_pieces p where p.take_id = t.take_id) > 32e6 then
+        return stage.end_take(t.take_id, case when t.fed_since is null then 'busy' else 'lost' end);
+    end if;
+    insert into stage.take_pieces (take_id, piece, bytes) values (t.take_id, the_piece, the_bytes);
+    update stage.takes set next_piece = the_piece + 1, piece_at = now(), encoder_id = coalesce(encoder_id,
+        (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_since >= t.fed_since))
+    where take_id = t.take_id returning * into t;
+    return case when is_pressed then 'begun'
+        when exists (select from stage.streams s where s.show_id = the_show and s.encoder_id = t.encoder_id) then 'aired'
+        else 'taken' end;
+end $$;

@@ -1,0 +1,100 @@
+-- An author shows a product below the player, and viewers send tips.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- Each time that a product was shown. Title and price of the card are read from billing, so that they follow changes.
+create table offers (
+    offer_id bigint generated always as identity primary key,
+    show_id uuid not null references streams on delete cascade,
+    product_id uuid not null,
+    title text not null, -- when it was shown
+    shown_at timestamptz not null default now(),
+    hidden_at timestamptz -- null: the card is under the picture now
+);
+create index offers_by_show on offers (show_id, shown_at);
+create unique index one_offer_at_a_time on offers (show_id) where hidden_at is null;
+
+-- The item that billing sells as thanks for a show. The row copies what billing's views need of the show: they are read
+-- with every order of a ticket, and billing may not read box-office's views.
+create table thanks_items (
+    show_id uuid primary key,
+    item_id uuid not null unique default gen_random_uuid(), -- not the show's id, which a caller chooses
+    is_on boolean not null default true, -- the author's switch
+    course_id bigint not null,
+    title text not null,
+    show_title text not null,
+    is_cancelled boolean not null,
+    sells_until timestamptz not null
+);
+create index thanks_items_by_end on thanks_items (sells_until);
+
+-- What a viewer wrote before going to pay. An order takes the buyer's last words before it.
+create table thanks_words (
+    show_id uuid not null references thanks_items on delete cascade,
+    user_id uuid not null,
+    written_at timestamptz not null default now(),
+    words text not null,
+    is_anonymous boolean not null
+);
+create index thanks_words_by_user on thanks_words (user_id, show_id, written_at);
+
+-- The paid orders that the chat has been told of.
+create table told_thanks (
+    order_id uuid primary key,
+    show_id uuid not null references thanks_items on delete cascade
+);
+
+-- The card under the picture, or null: {title, path, prices, places_left}, as billing.v_shop_window has them. The path
+-- ends in ?from=live-<number>. In plpgsql, so that a batch without an offer plans nothing of billing's.
+create function offer_of(of_show uuid) returns jsonb language plpgsql stable as $$
+declare
+    product uuid := (select product_id from stage.offers where show_id = of_show and hidden_at is null);
+begin
+    if product is null then
+        return null;
+    end if;
+    return (select jsonb_build_object('title', w.title, 'path', w.path || '?from=live-' || s.number, 'prices', w.prices,
+            'places_left', w.places_left)
+        from tickets.v_shows s join billing.v_seller_courses c using (course_id)
+        join billing.v_shop_window w on w.seller_id = c.seller_id and w.product_id = product where s.show_id = of_show);
+end $$;
+
+-- The paid orders that a stream has brought its own seller, also those that went back: purchases with
+-- from=live-<number>, and thanks. Amounts are in the currency's smallest part.
+create function orders_of(of_show uuid) returns table (
+    order_id uuid, title text, paid_at timestamptz, currency text, amount bigint, refunded bigint, is_thanks boolean,
+    user_id uuid, product_id uuid)
+language sql stable as $$
+    select o.order_id, o.title, o.paid_at, o.currency, o.total, o.refunded, false, o.user_id, o.product_id
+    from tickets.v_shows s join billing.v_seller_courses c using (course_id)
+    join billing.v_sales_by_source o on o.seller_id = c.seller_id and o.came_by = 'live-' || s.number
+    where s.show_id = of_show and not exists (select from stage.thanks_items i where i.item_id = o.product_id)
+    union all
+    select o.order_id, i.title, o.paid_at, o.currency, o.total, o.refunded, true, o.user_id, i.item_id
+    from stage.thanks_items i join billing.v_goods_sales o using (item_id)
+    where i.show_id = of_show and o.paid_at is not null
+$$;
+
+-- libs/slices/README.md has the columns of these four views.
+create view v_goods as select item_id, course_id, title, '/live/' || show_id as path from thanks_items;
+
+create view v_goods_terms as
+    select item_id, false as is_once, not is_on or is_cancelled as is_paused,
+        'Your thanks go to the author, and appear in the chat of the live stream.' as about,
+        'The message stays in the chat until a moderator hides it.' as on_refund
+    from thanks_items;
+
+create view v_listings as
+    select item_id, course_id, title, '' as about, null::text as currency, null::bigint as amount, 'forever' as term,
+        is_on and not is_cancelled as is_on_sale, sells_until, null::timestamptz as happens_at, false as is_in_person,
+        1 as most_per_order, null::integer as most_per_person, '/live/' || show_id as path, show_title as page_title,
+        false as is_restricted, '/admin/events/' || show_id || '/live' as staff_path
+    from thanks_items;
+
+create view v_used_goods as select order_id, item_id from told_thanks join thanks_items using (show_id);
+
+create view money_personal_data as
+    select user_id, jsonb_build_object('kind', 'thanks_words', 'show_id', show_id, 'at', written_at, 'words', words,
+        'is_anonymous', is_anonymous) as data, null::bigint[] as courses
+    from thanks_words;

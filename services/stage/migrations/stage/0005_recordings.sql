@@ -1,0 +1,141 @@
+-- Each stream is recorded, joined into one file when it ends, kept for a time, and may be added to a lesson.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- The files are MEDIA_DIR/recordings/<show_id>/<version>.mp4 and index.m3u8. The pieces have no rows: the folder is
+-- read.
+create table recordings (
+    show_id uuid primary key references streams on delete cascade,
+    state text not null default 'wanted' check (state in ('wanted', 'joining', 'ready', 'failed', 'deleted')),
+    over_at timestamptz not null default clock_timestamp(), -- when the stream last ended
+    problem text check (problem in ('nothing', 'no_room', 'broken')),
+    tries integer not null default 0,
+    retry_at timestamptz,
+    next_version uuid, -- of the joining in progress
+    version uuid,
+    joined_until timestamptz, -- pieces of earlier times are in `version`, or the author has deleted them
+    seconds integer not null default 0,
+    bytes bigint not null default 0,
+    skipped integer not null default 0, -- broken or empty pieces
+    encoded integer not null default 0, -- pieces of another size or codec
+    paused_seconds integer not null default 0, -- of the stream, while the disk was full
+    is_tidy boolean not null default true, -- the show's folder holds nothing but `version`
+    is_told boolean not null default false,
+    told_up_to uuid, -- the cursor of the notices, until is_told
+    delete_at timestamptz not null default now(), -- not before; each look at the rights moves it on
+    warned_at timestamptz,
+    check ((state = 'failed') = (problem is not null))
+);
+create index recordings_with_work on recordings (show_id)
+    where state in ('wanted', 'joining') or retry_at is not null or not is_tidy or state = 'ready' and not is_told;
+create index recordings_to_delete on recordings (delete_at) where state in ('ready', 'failed');
+
+-- The disk of MEDIA_DIR, as the instance with the folder last saw it.
+create table recording_disk (
+    is_only boolean primary key default true check (is_only),
+    hours_left integer not null
+);
+
+-- The times in which the disk was too full to record.
+create table recording_pauses (
+    began_at timestamptz primary key default clock_timestamp(),
+    ended_at timestamptz
+);
+create unique index recording_pause_is_single on recording_pauses ((true)) where ended_at is null;
+
+-- A row is written before the first byte goes to Boomstream, so no upload is sent twice.
+create table uploads (
+    upload_id uuid primary key, -- of catalog.v_uploads
+    began_at timestamptz not null default now(),
+    ended_at timestamptz
+);
+
+create function want_recording() returns trigger language plpgsql as $$
+begin
+    insert into stage.recordings (show_id) values (new.show_id) on conflict (show_id) do update
+        set state = 'wanted', over_at = excluded.over_at, problem = null, tries = 0, retry_at = null, warned_at = null,
+            is_told = false, told_up_to = null;
+    return null;
+end $$;
+create trigger recording_wanted after update of state on streams
+    for each row when (old.state <> 'over' and new.state = 'over' and new.began_at is not null)
+    execute function want_recording();
+
+create function paused_times() returns tstzmultirange language sql stable as $$
+    select coalesce(range_agg(tstzrange(began_at, ended_at)), '{}') from stage.recording_pauses
+$$;
+
+-- When a show was on the air: no rehearsal, and nothing after the end.
+create function aired_times(show uuid) returns tstzmultirange language sql stable as $$
+    select coalesce(range_agg(tstzrange(at, next_at)), '{}')
+    from (select state, at, lead(at) over (order by at) as next_at from stage.stream_states where show_id = show) h
+    where state in ('live', 'away')
+$$;
+
+-- The times whose pieces a show's recording still needs, in seconds since 1970. Pieces of a show that is unknown
+-- here, as after a restored backup, are kept for a week.
+create function times_to_record(show uuid) returns table (begins float8, ends float8) language sql stable as $$
+    select extract(epoch from lower(t))::float8, extract(epoch from coalesce(upper(t), now() + interval '1 day'))::float8
+    from unnest(case when exists (select from stage.streams where show_id = show) then stage.aired_times(show)
+            else tstzmultirange(tstzrange(now() - interval '7 days', null)) end
+        - stage.paused_times()
+        - tstzmultirange(tstzrange(null, coalesce((select joined_until from stage.recordings where show_id = show), '-infinity')))) t
+    order by 1
+$$;
+
+-- The end of the last right to a show's recording.
+create function last_right_to_recording(show uuid) returns timestamptz language sql stable as $$
+    select s.ended_at + make_interval(days => coalesce(
+        (select max(recording_days) from tickets.v_stream_rights r where r.show_id = show), 0))
+    from stage.streams s where s.show_id = show
+$$;
+
+-- Notes what the disk holds, and says whether recording is paused and whether there is work. A pause begins when
+-- `is_full`, and ends when `has_room`; between the two nothing changes.
+create function watch_recordings(hours integer, is_full boolean, has_room boolean)
+returns table (is_paused boolean, has_files_work boolean, has_notices boolean, has_upload boolean) language sql as $$
+    insert into stage.recording_disk (hours_left) select hours
+        where not exists (select from stage.recording_disk where hours_left = hours)
+        on conflict (is_only) do update set hours_left = hours;
+    insert into stage.recording_pauses select where is_full on conflict do nothing;
+    update stage.recording_pauses set ended_at = clock_timestamp() where ended_at is null and has_room;
+    select exists (select from stage.recording_pauses where ended_at is null),
+        exists (select from stage.recordings where state in ('wanted', 'joining') or retry_at <= now() or not is_tidy),
+        exists (select from stage.recordings where state = 'ready' and not is_told)
+            or exists (select from stage.recordings where state in ('ready', 'failed')
+                and delete_at <= now() + case when warned_at is null then interval '7 days' else '0' end),
+        exists (select from catalog.v_uploads c left join stage.uploads u using (upload_id)
+            where c.upload_url is not null and u.ended_at is null)
+$$;
+
+create function recordings_of_shows()
+returns table (show_id uuid, course_id bigint, title text, state text, problem text, over_at timestamptz, version uuid)
+language sql stable security definer set search_path = stage, pg_temp as $$
+    select r.show_id, s.course_id, s.title, r.state, r.problem, r.over_at, r.version
+    from stage.recordings r join tickets.v_shows s using (show_id)
+$$;
+
+-- web-gateway reads these two for an upload to Boomstream.
+create view v_recordings as select show_id, course_id, title, version from recordings_of_shows() where state = 'ready';
+
+create view v_sent_uploads as select upload_id, ended_at from uploads where ended_at is not null;
+
+-- The disk concerns the shows that are on the air or begin within a week. It should hold the show and two hours more.
+create function shows_without_room() returns table (course_id bigint, is_stopped boolean)
+language sql stable security definer set search_path = stage, pg_temp as $$
+    select s.course_id, p.is_paused and s.state in ('live', 'away')
+    from (select (select hours_left from stage.recording_disk) as hours_left,
+        exists (select from stage.recording_pauses where ended_at is null) as is_paused) p, stage.live_shows() s
+    where (p.is_paused or p.hours_left < 24) and s.state <> 'over'
+        and (s.state in ('live', 'away') or s.starts_at < now() + interval '7 days' and s.ends_at > now())
+        and (p.is_paused or make_interval(hours => p.hours_left - 2) < s.ends_at - greatest(s.starts_at, now()))
+$$;
+
+create view recording_faults as
+    select case when is_stopped then 'recording_stopped' else 'recording_disk' end as kind, course_id,
+        null::uuid as user_id, null::timestamptz as since, count(*) as n, null::bigint as people, null::text as detail,
+        null::jsonb as reasons
+    from shows_without_room() group by is_stopped, course_id
+    union all select 'recording_failed', course_id, null, min(over_at), count(*), null, string_agg(title, ', '), null
+    from recordings_of_shows() where problem in ('no_room', 'broken') group by course_id;

@@ -1,0 +1,94 @@
+-- Who has watched, for how long, and how they rated the stream.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- How long a person has played the recording. Staff have no rows.
+create table replays (
+    show_id uuid not null references streams on delete cascade,
+    user_id uuid not null,
+    since timestamptz not null default now(),
+    counted_at timestamptz not null default now(),
+    seconds double precision not null default 0,
+    primary key (show_id, user_id)
+) with (fillfactor = 80);
+create index replays_by_user on replays (user_id);
+
+create table ratings (
+    show_id uuid not null references streams on delete cascade,
+    user_id uuid not null,
+    stars smallint not null check (stars between 1 and 5),
+    words text not null default '',
+    rated_at timestamptz not null default now(),
+    primary key (show_id, user_id)
+);
+create index ratings_by_user on ratings (user_id);
+
+-- For each question of an edge about the recording. A player loads a segment for each one that it has played, so the
+-- time between its questions is the time played. A longer gap was a pause, and counts as one segment.
+create function count_replayed(show uuid, person uuid) returns void language sql as $$
+    insert into stage.replays as r (show_id, user_id) values (show, person) on conflict (show_id, user_id) do update
+    set seconds = r.seconds + least(extract(epoch from now() - r.counted_at), 12), counted_at = now()
+    where r.counted_at < now()
+$$;
+
+-- box-office reads these two.
+create view v_watchers as
+    select show_id, user_id, min(since) as since
+    from (select show_id, user_id, minute as since from viewed_minutes
+        union all select show_id, user_id, since from replays) w
+    group by show_id, user_id;
+
+create view v_streams as
+    select show_id, began_at, ended_at,
+        exists (select from stream_states h where h.show_id = s.show_id and h.state in ('rehearsal', 'live')) as has_had_picture
+    from streams s;
+
+-- The first and the last minute of the clock in which each offer was under the picture.
+create view offer_spans as
+    select o.*, date_trunc('minute', o.shown_at) as first_minute,
+        date_trunc('minute', coalesce(least(o.hidden_at, s.ended_at), now())) as last_minute
+    from offers o join streams s using (show_id);
+
+-- A row for each offer and each minute of it that a person saw.
+create view offer_sightings as
+    select o.show_id, o.offer_id, m.user_id
+    from offer_spans o cross join generate_series(o.first_minute, o.last_minute, interval '1 minute') t (minute)
+    join viewed_minutes m using (show_id, minute);
+
+-- The orders of orders_of() whose money has not all gone back. `offer_id`: the product's last offer before the payment.
+create function kept_orders_of(show uuid) returns table (
+    user_id uuid, paid_at timestamptz, currency text, amount bigint, is_thanks boolean, offer_id bigint)
+language sql stable as $$
+    select o.user_id, o.paid_at, o.currency, o.amount - o.refunded, o.is_thanks, (select max(f.offer_id) from stage.offers f
+        where f.show_id = show and f.product_id = o.product_id and f.shown_at <= o.paid_at)
+    from stage.orders_of(show) o where o.refunded = 0 or o.refunded < o.amount
+$$;
+
+-- A row for each person who may watch or has watched, without staff. `since` is null for somebody who has not watched.
+-- `is_listed`: the course's staff may read the name. A season may have been sold for another course.
+-- All joins are full, so that PostgreSQL reads each side once even while its statistics don't know the show yet.
+create function people_of(show uuid) returns table (
+    user_id uuid, is_listed boolean, since timestamptz, live_seconds bigint, recording_seconds bigint,
+    has_replayed boolean, has_seen_offer boolean, has_bought boolean)
+language sql stable as $$
+    select user_id, coalesce(a.is_listed, false) or coalesce(l.since, r.since) is not null, least(l.since, r.since),
+        coalesce(round(l.seconds), 0)::bigint, coalesce(round(r.seconds), 0)::bigint, r.since is not null,
+        o.user_id is not null, b.user_id is not null
+    from (select user_id, bool_or(why <> 'season') as is_listed from tickets.v_stream_rights where show_id = show
+        group by user_id having every(why <> 'staff')) a
+    full join (select user_id, min(minute) as since, sum(seconds) as seconds from stage.viewed_minutes
+        where show_id = show group by user_id) l using (user_id)
+    full join (select user_id, since, seconds from stage.replays where show_id = show) r using (user_id)
+    full join (select distinct user_id from stage.offer_sightings where show_id = show) o using (user_id)
+    full join (select distinct user_id from stage.kept_orders_of(show) where offer_id is not null) b using (user_id)
+    where coalesce(a.user_id, l.user_id, r.user_id) is not null
+$$;
+
+create view numbers_personal_data as
+    select user_id, jsonb_build_object('kind', 'watched_recording', 'show_id', show_id, 'from', since,
+        'until', counted_at, 'seconds', round(seconds)) as data, null::bigint[] as courses
+    from replays
+    union all select user_id, jsonb_build_object('kind', 'stream_rating', 'show_id', show_id, 'stars', stars,
+        'words', words, 'rated_at', rated_at), null
+    from ratings;

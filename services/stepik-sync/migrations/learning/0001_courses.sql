@@ -1,0 +1,121 @@
+-- What a course on Stepik consists of, and when it is read next.
+
+-- One row per connected course: the schedule of its readings and what the next one needs to know of the last.
+create table courses (
+    course_id bigint primary key, -- Stepik's id
+    -- structure
+    structure_due_at timestamptz not null default now(), -- read it again from here on
+    structure_asked_at timestamptz, -- a structure_sync_due is under way since
+    structure_claimed_by uuid, -- message that is being handled
+    structure_claimed_until timestamptz,
+    structure_read_at timestamptz, -- start of the last complete reading
+    structure_failures int not null default 0, -- in a row
+    structure_mark text not null default '', -- differs when the course object says it was edited
+    announce_structure boolean not null default true, -- tell the next reading even when nothing changed
+    unreadable_lessons int not null default 0, -- lessons whose steps Stepik did not show
+    -- sweeps
+    sweep_due_at timestamptz not null default now(),
+    learners_count int, -- as the course object says
+    page_rows int not null default 20, -- rows of a full page of grades, as seen
+    last_page int, -- pages of the last good sweep
+    last_sweep_good boolean not null default false, -- the last ended sweep was a good one
+    first_sweep_done_at timestamptz, -- what is found until then is backfill
+    good_sweep_started_at timestamptz, -- steps first seen after this are young
+    good_sweep_ended_at timestamptz,
+    skipped_rows int not null default 0, -- rows of the last good sweep that could not be read
+    students int not null default 0, -- rows of the last good sweep
+    absent_steps bigint[] not null default '{}', -- gradable steps that no row of it had
+    steps_gone bigint[] not null default '{}', -- since the last sweep began: who misses one is judged anew
+    learners_group bigint, -- where learners are found by e-mail; null: not shown to us
+    doubted_absences int not null default 0, -- students whom the grade book lost, and we do not believe it
+    rating double precision not null default 0, -- the reviews' average, 1 to 5; 0: none
+    reviews int not null default 0
+);
+
+create table stepik_modules (
+    course_id bigint not null,
+    module_id bigint not null, -- Stepik's section
+    position int not null,
+    title text not null,
+    vanished_at timestamptz, -- not seen since; kept, because lessons and grants name it
+    primary key (course_id, module_id)
+);
+
+create table stepik_lessons (
+    course_id bigint not null,
+    lesson_id bigint not null,
+    module_id bigint not null,
+    position int not null, -- within the module
+    title text not null,
+    steps_amount int not null,
+    gradable_steps int not null, -- 0: nobody can be seen passing it
+    first_seen_at timestamptz not null,
+    vanished_at timestamptz,
+    steps_read_at timestamptz, -- start of the last reading that showed its steps; null: none since this column
+    primary key (course_id, lesson_id)
+);
+
+create table stepik_steps (
+    course_id bigint not null,
+    step_id bigint not null,
+    lesson_id bigint not null,
+    position int not null,
+    block text not null, -- Stepik's block name: text, video, choice, …
+    gradable boolean not null,
+    -- '-infinity' for what the course's first reading found: only later additions can be newer than a grades row.
+    first_seen_at timestamptz not null,
+    vanished_at timestamptz,
+    primary key (course_id, step_id)
+);
+create index stepik_steps_young on stepik_steps (course_id, first_seen_at) where gradable and vanished_at is null;
+create index stepik_steps_lesson on stepik_steps (course_id, lesson_id);
+
+-- Course pictures, which pages serve from our own address.
+create table covers (
+    course_id bigint primary key,
+    url text not null, -- at Stepik
+    cover_id uuid not null, -- its name here, another one for another picture
+    cover bytea not null -- JPEG, at most 40 KB
+);
+
+-- Authors take exam questions from the course's steps, and only this daemon may call Stepik. The last questions_wanted
+-- of each course that was answered.
+create table step_readings (
+    course_id bigint primary key,
+    request_id uuid not null,
+    outcome text not null check (outcome in ('read', 'refused', 'failed')),
+    read_at timestamptz not null default now()
+);
+
+create table step_sources (
+    course_id bigint not null references step_readings on delete cascade,
+    step_id bigint not null,
+    block text not null, -- JSON as Stepik sent it, with the right answers; empty: Stepik did not give the step
+    primary key (course_id, step_id)
+);
+
+create view v_structure as
+    select l.course_id, l.module_id, m.position as module_position, m.title as module_title,
+           l.lesson_id, l.position as lesson_position, l.title as lesson_title, l.gradable_steps,
+           l.vanished_at is not null as vanished
+    from stepik_lessons l
+    join stepik_modules m using (course_id, module_id);
+
+-- The position of each step, so that pages can say "step 3" instead of Stepik's id.
+create view v_steps as
+    select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable
+    from stepik_steps s
+    join stepik_lessons l using (course_id, lesson_id)
+    where s.vanished_at is null and l.vanished_at is null;
+
+create view v_covers as select course_id, cover_id, cover from covers;
+
+-- A product's page shows how learners rate its course on Stepik.
+create view v_ratings as select course_id, rating, reviews from courses where rating > 0 and reviews > 0;
+
+create view v_step_readings as select course_id, request_id, outcome, read_at from step_readings;
+
+-- A daemon that reads this view must show its rows to nobody but the course's staff.
+create view v_step_sources as
+    select course_id, step_id, b.block, s.position, lesson_id, l.lesson_title, l.module_position, l.lesson_position
+    from step_sources b join v_steps s using (course_id, step_id) join v_structure l using (course_id, lesson_id);

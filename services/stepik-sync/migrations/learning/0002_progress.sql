@@ -1,0 +1,131 @@
+-- Who is enrolled, and how far each student is.
+
+-- One row per student of a course, the teachers left out. `results_digest` recognises a row of course-grades that says
+-- the same as last time; null: read it again whatever it says (a decision is outstanding).
+-- Every sweep rewrites last_read_at of every row: room on the page keeps that a heap-only update, and no index may
+-- be put on a column that changes so often.
+create table enrolments (
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    date_joined timestamptz,
+    last_viewed timestamptz,
+    results_digest bytea, -- XXH3-128 of the raw results object
+    layout bytea, -- which steps the row lists, see row_layouts; null: none
+    last_read_at timestamptz not null, -- last byte of the answer, by the database's clock
+    first_seen_at timestamptz not null,
+    in_first_sweep boolean not null, -- found by the course's first sweep
+    found_by uuid not null, -- the transaction that inserted it: who tells student_enrolled
+    left_at timestamptz, -- Stepik said that there is no row (any more)
+    is_teacher boolean not null default false, -- staff of the course: no progress is kept
+    -- From when the days in the course count, where that is not date_joined: who left and came back goes on where they
+    -- were, so the time away is added.
+    days_from timestamptz,
+    primary key (course_id, stepik_user_id)
+) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.1);
+-- Authors' pages count who has studied today and who has left, without reading every student.
+create index enrolments_by_visit on enrolments (course_id, last_viewed);
+create index enrolments_left on enrolments (course_id) where left_at is not null;
+
+-- The sets of steps that rows list. All rows of a course usually share one; an edit makes a second. Their union over
+-- the rows of a sweep says which steps of the structure no row has.
+create table row_layouts (
+    course_id bigint not null,
+    layout bytea not null, -- XXH3-128 of the sorted step ids
+    step_ids bigint[] not null,
+    primary key (course_id, layout)
+);
+
+create table lesson_progress (
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    lesson_id bigint not null,
+    passed boolean not null, -- never goes back
+    steps_passed int not null,
+    steps_total int not null,
+    missing_steps bigint[] not null,
+    passed_after timestamptz, -- the pass lies between these two
+    passed_before timestamptz,
+    seen_at timestamptz,
+    backfill boolean not null,
+    found_by uuid, -- the transaction that turned `passed`: who tells lesson_passed
+    primary key (course_id, stepik_user_id, lesson_id)
+) with (fillfactor = 85);
+create index lesson_progress_passed on lesson_progress (course_id, lesson_id) where passed;
+
+-- Asked for one student: "check me now". The request's id makes a doubled message harmless.
+create table sync_requests (
+    request_id uuid primary key,
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    requested_by text not null,
+    requested_at timestamptz not null default now(),
+    finished_at timestamptz,
+    outcome text check (outcome in ('checked', 'cooldown', 'not_enrolled', 'failed')),
+    detail text,
+    check ((finished_at is null) = (outcome is null))
+);
+create index sync_requests_open on sync_requests (requested_at) where finished_at is null;
+create index sync_requests_student on sync_requests (course_id, stepik_user_id, requested_at);
+
+-- When a student was last asked for, and by which request: the cooldown.
+create table student_checks (
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    request_id uuid not null,
+    asked_at timestamptz not null,
+    primary key (course_id, stepik_user_id)
+);
+
+-- Students of a course, or accounts linked to a Stepik id, whom the last sweep did not meet.
+create table lookups (
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    was_there boolean not null, -- a student so far: goes before those who perhaps never were
+    due_at timestamptz not null,
+    absences int not null default 0, -- answers without a row, one after the other
+    claimed_until timestamptz,
+    primary key (course_id, stepik_user_id)
+);
+create index lookups_next on lookups (was_there desc, absences, due_at);
+
+-- Accounts without a Stepik id, in each course whose learners they may be.
+create table email_lookups (
+    user_id uuid not null,
+    course_id bigint not null,
+    account_as_of timestamptz not null, -- when the account was changed last: another e-mail is another question
+    due_at timestamptz not null default now(),
+    absences int not null default 0,
+    claimed_until timestamptz,
+    looked_up_at timestamptz,
+    outcome text check (outcome in ('found', 'not_found', 'several')),
+    stepik_user_id bigint, -- who was found
+    primary key (user_id, course_id),
+    check ((looked_up_at is null) = (outcome is null))
+);
+create index email_lookups_next on email_lookups (absences, due_at);
+
+-- left_at: null while the student is in the course. Set when a whole reading of the grade book did not list them and
+-- Stepik, asked for them alone, had no row either.
+-- date_joined: as Stepik has it, later by the time that a student was away.
+create view v_enrolments as
+    select course_id, stepik_user_id, coalesce(days_from, date_joined) as date_joined, last_viewed, last_read_at,
+           first_seen_at, in_first_sweep, left_at, is_teacher
+    from enrolments;
+
+-- A lesson whose decision waits for one more sweep has its clocks already; they are shown with the pass.
+create view v_lesson_state as
+    select course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
+           case when passed then passed_after end  as passed_after,
+           case when passed then passed_before end as passed_before,
+           case when passed then seen_at end       as seen_at,
+           backfill
+    from lesson_progress;
+
+create view v_sync_requests as
+    select request_id, course_id, stepik_user_id, requested_at, finished_at, outcome, detail
+    from sync_requests;
+
+-- found: web-gateway was told, who links or says why not. several: a person has to say which of them it is. web-gateway
+-- checks here before it links an account. Otherwise a forged event could link a stranger's account.
+create view v_email_lookups as
+    select user_id, course_id, looked_up_at, outcome, due_at as next_at, stepik_user_id from email_lookups;

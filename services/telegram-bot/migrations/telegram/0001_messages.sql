@@ -1,0 +1,189 @@
+-- Bots, chats and the people in them. An update is stored before it is confirmed, and a message before it is sent, so a
+-- crash loses neither.
+--
+-- The planner inlines rights_of(). Keep it a single select in `language sql`, neither volatile nor strict.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- A bot of the settings: 'main', 'video', …
+create table bots (
+    name text primary key,
+    bot_id bigint not null,
+    username text not null,
+    profile text not null default '', -- digest of the commands, the menu button and the webhook it was given
+    next_offset bigint not null default 0, -- of getUpdates: everything below it is in `updates`
+    heard_at timestamptz, -- Telegram's last good answer to a poll
+    courses bigint[] not null default '{}', -- that it speaks of; empty: of all
+    stars_read integer, -- of Telegram's own list of payments; null: it has never made an invoice
+    named_at timestamptz not null default now() -- some daemon's settings had it
+);
+
+-- How much of a bot's allowance is given away. The row is locked while messages are taken: one instance at a time.
+create table bot_paces (
+    bot text primary key,
+    paced_until timestamptz not null default 'epoch', -- up to here
+    closed_until timestamptz not null default 'epoch' -- Telegram said so (429); only ever moves later
+);
+
+-- Whom a bot talks with.
+create table chats (
+    bot text not null,
+    chat_id bigint not null,
+    is_group boolean not null default false,
+    -- When the chat's allowance is full again; so many seconds before that it is spent.
+    paced_until timestamptz not null default 'epoch',
+    closed_until timestamptz not null default 'epoch', -- Telegram said so (429), or a try failed; only ever moves later
+    gone_at timestamptz, -- blocked, deactivated, thrown out: nothing is sent until he writes
+    moved_to bigint, -- a group that became a supergroup
+    primary key (bot, chat_id)
+) with (fillfactor = 70);
+
+-- The inbox. Rows are kept two days: Telegram repeats nothing for longer than one.
+create table updates (
+    bot text not null,
+    update_id bigint not null,
+    chat_id bigint not null, -- within it order is kept; a person's id where there is no chat
+    body text not null, -- JSON as Telegram sent it; empty once it is handled
+    received_at timestamptz not null default now(),
+    taken_by text,
+    taken_until timestamptz, -- until then nobody else touches the chat
+    tries integer not null default 0, -- that failed
+    handled_at timestamptz, -- in the transaction of its effects
+    failure text, -- given up: why
+    primary key (bot, update_id)
+) with (fillfactor = 50, autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_cost_delay = 0);
+create index updates_waiting on updates (bot, chat_id, update_id) where handled_at is null;
+create index updates_by_age on updates using brin (received_at);
+
+-- The outgoing ledger: every message, and every change of one.
+create table messages (
+    id bigint generated always as identity primary key, -- a chat gets them in this order
+    bot text not null,
+    key text not null, -- what it is about: 'update/4711/0', 'notice/<id>', …
+    chat_id bigint not null,
+    lane smallint not null, -- 0 answers, 1 notices, 2 broadcasts
+    body text not null, -- JSON: parameters of sendMessage or editMessageText but for the ids
+    edits_message bigint, -- Telegram's id of the message that is changed …
+    edits_key text, -- … or our key of it, when it may not be sent yet
+    twice_if_unsure boolean not null, -- sent again when nobody knows whether it arrived
+    state text not null default 'waiting',
+    not_before timestamptz not null default now(),
+    taken_by text,
+    taken_until timestamptz, -- by then a call has ended, or its process has
+    tries integer not null default 0,
+    unsure_at timestamptz, -- nobody knows whether a try arrived: if it was repeated, it may be there twice
+    message_id bigint, -- Telegram's
+    failure text, -- Telegram's words
+    created_at timestamptz not null default now(),
+    done_at timestamptz, -- nothing more will happen to it
+    quiet_from timestamptz, -- the next quiet hours of whom it is for …
+    quiet_until timestamptz, -- … in which it waits for their end
+    secret_box bytea, -- the address of a button that lets somebody in, sealed; its place in `body` is marked
+    until timestamptz, -- the same
+    -- sent; refused by Telegram for good; unsure: see unsure_at; dropped: the chat is gone, or a later change of the
+    -- same message came first
+    constraint messages_state_known
+        check (state in ('waiting', 'sending', 'sent', 'refused', 'unsure', 'dropped')),
+    unique (bot, key)
+) with (fillfactor = 50, autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_cost_delay = 0);
+-- To a planner that has seen the table without open messages, both lead to those of a chat equally well, and the first
+-- one reads all that are open. So it serves only those who ask for a lane.
+create index messages_open on messages (bot, lane, id) where done_at is null and lane >= 0;
+create index messages_open_by_chat on messages (bot, chat_id, lane, id) where done_at is null;
+create index messages_by_age on messages using brin (created_at);
+
+-- Who has written to a bot, as Telegram said it last.
+create table telegram_users (
+    telegram_id bigint primary key,
+    first_name text not null default '',
+    last_name text not null default '',
+    username text not null default '',
+    language_code text not null default '',
+    language text, -- chosen with /lang before there was an account
+    changed_at timestamptz not null default now()
+);
+
+-- A question that waits for its answer: one for each chat, the last one asked.
+create table dialogues (
+    bot text not null,
+    chat_id bigint not null,
+    telegram_id bigint not null, -- whose answer it is
+    step text not null, -- 'link.email', 'grant.reason', …
+    data text not null default '{}', -- JSON: what is known so far
+    expires_at timestamptz not null,
+    primary key (bot, chat_id)
+);
+
+-- What was asked of stepik-sync, and what it answered. The answer may be here first: then nobody has asked through a
+-- bot, or the row that says so is being written. Rows are kept two days.
+create table checks (
+    request_id uuid primary key,
+    course_id bigint not null,
+    outcome text, -- of sync_completed; null: no answer yet
+    newly_passed bigint[] not null default '{}', -- lessons
+    noted_at timestamptz not null default now()
+);
+create index checks_by_age on checks (noted_at);
+
+-- Where the answer is told. One message may wait for several courses, and several messages for one check.
+create table check_messages (
+    bot text not null,
+    key text not null, -- of the message, in `messages`
+    request_id uuid not null references checks on delete cascade,
+    chat_id bigint not null,
+    message_id bigint, -- Telegram's, where a message that was there already waits
+    user_id uuid not null,
+    lesson_id bigint, -- he asked because of this one
+    primary key (bot, key, request_id)
+);
+create index check_messages_by_request on check_messages (request_id);
+create index check_messages_by_user on check_messages (user_id);
+
+-- Whatever ends a message, in whichever statement, ends this too.
+create function forget_secret() returns trigger language plpgsql as $$
+begin
+    new.secret_box := null;
+    return new;
+end $$;
+create trigger messages_forget_secret before insert or update on messages for each row
+    when (new.done_at is not null and new.secret_box is not null) execute function forget_secret();
+
+create view v_bots as select name, username, courses, named_at from bots;
+
+-- What the bot shows to an account. Always one row; `roles` is null for whoever is not of the staff. `entitled_by`: the
+-- slices where the person has bought something, or was given or won it.
+create function rights_of(person uuid)
+returns table (roles text[], authors_of bigint[], entitled_by text[], is_locked boolean) language sql stable as $$
+    select array_agg(role), array_agg(course_id) filter (where role = 'author'),
+        array(select slice from access.v_entitlements where user_id = person
+            union select g.slice from billing.v_bought_goods b join billing.v_goods g using (item_id)
+            where b.user_id = person),
+        count(*) > 0 and exists (select from accounts.v_locked_staff l where l.user_id = person)
+    from accounts.v_roles where user_id = person $$;
+
+-- The gateway has the same rule (accounts.is_blank).
+create function is_blank(person uuid) returns boolean language plpgsql stable as $$
+begin
+    if not exists (select from accounts.v_app_accounts where user_id = person) then
+        return false;
+    end if;
+    return not exists (select from access.v_grants where user_id = person)
+        and not exists (select from access.v_entitlements where user_id = person)
+        and not exists (select from billing.v_bought_goods where user_id = person);
+end $$;
+
+-- As site::teams_named reads them. In plpgsql, so that the statement which begins every turn plans none of this.
+create function teams_of(person uuid) returns text[] language plpgsql stable as $$
+begin
+    return array(select m.course_id || ':' || one from accounts.v_team_members m, unnest(m.rights || '{member}') one
+        where m.user_id = person);
+end $$;
+
+-- rights_of with the person's teams. OFFSET keeps the planner from calling teams_of twice.
+create function rights_with_teams(person uuid)
+returns table (roles text[], authors_of bigint[], entitled_by text[], is_locked boolean, teams text[])
+language sql stable as $$
+    select r.roles, r.authors_of, r.entitled_by,
+        r.is_locked or (t.teams <> '{}' and exists (select from accounts.v_locked_staff l where l.user_id = person)), t.teams
+    from telegram.rights_of(person) r, (select telegram.teams_of(person) as teams offset 0) t $$;

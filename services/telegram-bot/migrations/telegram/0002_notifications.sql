@@ -1,0 +1,116 @@
+-- Notifications, by Telegram or by email. The cause is stored before its event is acknowledged, and the notification
+-- before it is sent, so a crash loses neither.
+
+-- A lesson that opened for somebody: one row for ever, however many grants, events and deliveries say so.
+create table openings (
+    user_id uuid not null,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    is_backfill boolean not null, -- passed long ago: told with all others of its kind, or not at all
+    confirmed_at timestamptz not null, -- the last of its grants
+    known_at timestamptz not null default now(),
+    notice_id uuid, -- that tells him of it; null: not yet
+    tried_telegram boolean not null default false, -- Telegram refused such a notice: it goes by mail
+    dropped text, -- why he is never told
+    primary key (user_id, course_id, lesson_id)
+);
+create index openings_waiting on openings (user_id) where notice_id is null and dropped is null;
+create index openings_by_notice on openings (notice_id) where notice_id is not null;
+
+-- Whom there may be something to tell. Whoever decides what he is told holds the row.
+create table listeners (
+    user_id uuid primary key,
+    is_urgent boolean not null, -- something opened just now; backfill waits behind such
+    due_at timestamptz, -- look at him then; null: nothing waits
+    told_at timestamptz -- the last notice: what opens within a minute of it is gathered
+) with (fillfactor = 70);
+create index listeners_due on listeners (is_urgent desc, due_at) where due_at is not null;
+
+-- What somebody is told at one time, by one channel. An opening is in one notice; it gets another only when
+-- Telegram has not taken the first.
+create table notices (
+    notice_id uuid primary key,
+    user_id uuid not null,
+    channel text not null,
+    bot text, -- telegram: its row in `messages` has the key 'notice/<notice_id>'
+    subject text, -- null, as is body: an email's text is in mail_queue
+    body text,
+    state text not null default 'waiting',
+    due_at timestamptz, -- email: the next try, or until when this one may last
+    tries integer not null default 0,
+    unsure_at timestamptz, -- nobody knows whether a try arrived: repeated, it may be there twice
+    problem text,
+    created_at timestamptz not null default now(),
+    told_at timestamptz, -- Telegram, or the mail server, has it
+    -- A letter finds its reader's wishes again when it is handed over.
+    is_urgent boolean not null default false, -- whatever the person wants to hear
+    until timestamptz, -- later it is not sent
+    constraint notices_channel_known check (channel in ('telegram', 'email')),
+    -- unsure: a letter's repeated try ended like the first, and nobody knows whether he was told
+    constraint notices_state_known check (state in ('waiting', 'sending', 'told', 'failed', 'unsure')),
+    constraint notices_told_at check ((told_at is not null) = (state = 'told'))
+);
+create index notices_open on notices (channel, due_at) where state in ('waiting', 'sending');
+
+-- A course's staff are notified once when something breaks, and once when it is over. The slices declare the kinds
+-- (libs/faults).
+create table incidents (
+    incident_id bigint generated always as identity primary key,
+    course_id bigint not null,
+    kind text not null,
+    detail text not null,
+    affected bigint not null,
+    began_at timestamptz not null default now(),
+    told_at timestamptz, -- null: too young to speak of
+    told_detail text not null default '', -- what the message says now
+    told_affected bigint not null default 0,
+    told integer not null default 0, -- how often: numbers the changes of the message
+    well_since timestamptz, -- not broken any more, and not trusted yet
+    ended_at timestamptz
+);
+-- One at a time: who finds the same fault finds its incident.
+create unique index incidents_open on incidents (course_id, kind) where ended_at is null;
+comment on column incidents.course_id is '0: the whole installation';
+
+-- Who was told, and so is told how it goes on.
+create table incident_chats (
+    incident_id bigint not null references incidents on delete cascade,
+    bot text not null,
+    chat_id bigint not null,
+    primary key (incident_id, bot, chat_id)
+);
+
+-- Any daemon can notify a person with the event notice_wanted. The request waits here until the person may be notified.
+create table wanted_notices (
+    user_id uuid not null,
+    fact text not null,
+    wanted text, -- data of the event, as long as it may be needed
+    notice_id uuid, -- that tells it; null: not yet
+    tried_telegram boolean not null default false, -- Telegram refused it: it goes by mail
+    dropped text, -- why it is never told
+    known_at timestamptz not null default now(),
+    primary key (user_id, fact)
+);
+create index wanted_notices_waiting on wanted_notices (user_id) where notice_id is null and dropped is null;
+create index wanted_notices_by_notice on wanted_notices (notice_id) where notice_id is not null;
+
+-- What an author sends to people who are not their students has a daily limit.
+create table unasked_notices (
+    user_id uuid not null,
+    fact text not null,
+    course_id bigint not null,
+    senders text[] not null, -- 'course/<id>', and 'user/<id>' of each of its authors at that time
+    is_offer boolean not null, -- an invitation or a gift; false: videos open or close
+    is_counted boolean not null, -- the reader was no student of the senders
+    token uuid not null unique default gen_random_uuid(), -- in the link that refuses; it opens nothing else
+    admitted_at timestamptz not null default now(),
+    primary key (user_id, fact)
+);
+create index unasked_notices_counted on unasked_notices (admitted_at) where is_counted;
+
+-- Published: the fourth clock of a grant.
+create view v_notices as
+    select o.user_id, o.course_id, o.lesson_id, n.channel, n.told_at
+    from openings o join notices n using (notice_id) where n.told_at is not null;
+
+create view v_unasked_notices as select token, user_id, senders from unasked_notices;

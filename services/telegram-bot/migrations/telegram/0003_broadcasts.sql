@@ -1,0 +1,239 @@
+-- Broadcasts are written on the site, in the bot or by a rule, and reach each student by Telegram or by email. The
+-- recipients are stored before the first message is sent, so sending resumes with the same people after a crash.
+--
+-- The planner inlines audience(), enrolment_of(), lesson_ahead(), readers(), way_to(), addressees(), letter_facts() and
+-- broadcast_head(). Keep each a single select in `language sql`, neither volatile nor strict.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+create table broadcasts (
+    broadcast_id uuid primary key,
+    bot text not null,
+    course_id bigint not null,
+    audience text not null, -- 'everybody', 'quiet_7', 'passed_<lesson>', …
+    body text not null, -- plain, as he wrote it
+    written_by uuid not null,
+    chat_id bigint not null, -- his, where its progress is told …
+    message_id bigint not null default 0, -- … in this message
+    state text not null default 'draft',
+    recipients integer not null default 0,
+    queued integer not null default 0, -- the first so many are in the ledger, or were left out
+    settled integer not null default 0, -- what has become of the first so many is known
+    sent integer not null default 0,
+    gone integer not null default 0, -- have blocked the bot
+    declined integer not null default 0, -- wanted no more notices when their turn came
+    failed integer not null default 0, -- refused by Telegram, or nobody knows whether it arrived
+    withdrawn integer not null default 0, -- the broadcast was stopped before their turn
+    created_at timestamptz not null default now(),
+    started_at timestamptz,
+    finished_at timestamptz,
+    told_at timestamptz not null default '-infinity',
+    told integer not null default 0, -- how often: numbers the changes of his message
+    courses bigint[], -- null: course_id alone
+    student uuid, -- the reader of the audience 'one'
+    subject text not null default '',
+    is_offer boolean not null default false, -- by e-mail it needs the reader's consent
+    is_automatic boolean not null default false,
+    by_mail integer not null default 0, -- of `sent`
+    limited integer not null default 0, -- left out by the daily limit
+    constraint broadcasts_state_known
+        check (state in ('draft', 'confirmed', 'running', 'accepted', 'sending', 'stopping', 'done', 'stopped'))
+) with (fillfactor = 50);
+create index broadcasts_under_way on broadcasts (started_at) where state in ('confirmed', 'running', 'stopping');
+create index broadcasts_by_age on broadcasts (created_at);
+create index broadcasts_to_send on broadcasts (started_at) where state in ('accepted', 'sending');
+create index broadcasts_by_student on broadcasts (student) where student is not null;
+
+-- Kept for 30 days. A row is written once more, when it is known what became of its message.
+create table broadcast_recipients (
+    broadcast_id uuid not null references broadcasts on delete cascade,
+    place integer not null, -- 1, 2, …
+    chat_id bigint not null,
+    user_id uuid not null,
+    outcome text, -- sent, gone, declined, failed, withdrawn
+    course_id bigint, -- null: the broadcast's
+    bot text, -- '': e-mail; null: the broadcast's, or none
+    letter_id uuid, -- in mail_queue
+    is_stranger boolean not null default false, -- counts towards the daily limit
+    primary key (broadcast_id, place)
+);
+-- What is in the ledger and not settled is found without reading past what is.
+create index broadcast_recipients_open on broadcast_recipients (broadcast_id, place) where outcome is null;
+create index broadcast_recipients_by_user on broadcast_recipients (user_id);
+create index broadcast_recipients_strangers on broadcast_recipients (broadcast_id) where is_stranger;
+
+create table automatic_letters (
+    course_id bigint not null,
+    audience text not null check (audience in ('stuck', 'away', 'finishing')),
+    is_on boolean not null,
+    subject text, -- null: the ready one
+    body text, -- null: the ready one
+    is_offer boolean not null,
+    changed_by uuid not null,
+    checked_at timestamptz not null default '-infinity',
+    primary key (course_id, audience)
+);
+
+-- An automatic letter is sent once for each row here.
+create table told_occasions (
+    user_id uuid not null,
+    course_id bigint not null,
+    occasion text not null, -- 'stuck/<lesson>', 'away/<day of the last visit>', 'finishing'
+    primary key (user_id, course_id, occasion)
+);
+
+-- Who gets a broadcast. `number` is days for the kind 'quiet', and a lesson's id for 'passed' and 'unpassed'.
+create function audience(of_bot text, course bigint, kind text, number bigint)
+returns table (chat_id bigint, user_id uuid) language sql stable as $$
+    select c.chat_id, s.user_id from learning.v_enrolments e
+    join accounts.v_students s on s.stepik_user_id = e.stepik_user_id and not exists (
+        select from accounts.v_stepik_notes n where n.user_id = s.user_id and e.course_id <> all (n.courses))
+    join accounts.v_notice_settings n on n.user_id = s.user_id and n.by_telegram
+    join telegram.chats c on c.bot = of_bot and c.chat_id = s.telegram_id and not c.is_group and c.gone_at is null
+    where e.course_id = course and e.left_at is null and not e.is_teacher
+        and not exists (select from catalog.v_access_ends a where a.course_id = e.course_id and a.access_until <= now())
+        and (audience.kind = 'everybody'
+            or (audience.kind = 'quiet'
+                and coalesce(e.last_viewed, e.date_joined, '-infinity') < now() - number * interval '1 day')
+            or (audience.kind in ('passed', 'unpassed') and (audience.kind = 'passed') = exists (
+                select from learning.v_lesson_state l where l.course_id = e.course_id
+                    and l.stepik_user_id = e.stepik_user_id and l.lesson_id = number and l.passed))) $$;
+
+create view v_broadcast_recipients as
+    select r.user_id, coalesce(r.course_id, b.course_id) as course_id, b.started_at, r.place,
+        coalesce(nullif(b.subject, ''), left(b.body, 60)) as subject,
+        case when r.outcome is null then case when b.state = 'stopped' then 'withdrawn' else 'waiting' end
+            when r.outcome = 'sent' then case when r.bot = '' then 'by_email' else 'by_telegram' end
+            when r.outcome in ('gone', 'declined') then 'unreachable' else r.outcome end as outcome,
+        b.broadcast_id
+    from broadcast_recipients r join broadcasts b using (broadcast_id);
+
+-- The person's enrolment in a course. A Stepik number that an author wrote down counts in that author's courses only.
+create function enrolment_of(person uuid, course bigint) returns table (stepik_user_id bigint) language sql stable as $$
+    select e.stepik_user_id from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
+    where s.user_id = person and e.course_id = course
+        and not exists (select from accounts.v_stepik_notes n where n.user_id = person and course <> all (n.courses)) $$;
+
+-- The first lesson that the person has begun and not passed, or else the first that is not passed.
+create function lesson_ahead(person uuid, course bigint) returns table (lesson_id bigint, title text)
+language sql stable as $$
+    select t.lesson_id, coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) from learning.v_structure t
+    left join learning.v_lesson_state l on l.course_id = course and l.lesson_id = t.lesson_id
+        and l.stepik_user_id = (select e.stepik_user_id from telegram.enrolment_of(person, course) e)
+    where t.course_id = course and not t.vanished and t.gradable_steps > 0 and l.passed is not true
+    order by coalesce(l.steps_passed, 0) = 0, t.module_position, t.lesson_position limit 1 $$;
+
+-- The people of an audience, each once, with the course that they visited last. `number` is days for the kind 'quiet',
+-- and a lesson's id for 'passed' and 'unpassed'. 'stuck' and 'away' are the filters of the site's list of students.
+create function readers(courses bigint[], kind text, number bigint, student uuid)
+returns table (user_id uuid, course_id bigint, last_viewed timestamptz) language sql stable as $$
+    select distinct on (user_id) * from (
+        select s.user_id, e.course_id, e.last_viewed from learning.v_enrolments e
+        join accounts.v_students s on s.stepik_user_id = e.stepik_user_id and not exists (
+            select from accounts.v_stepik_notes n where n.user_id = s.user_id and e.course_id <> all (n.courses))
+        where kind <> 'one' and e.course_id = any (readers.courses) and e.left_at is null and not e.is_teacher
+            and e.course_id <> all (array(select a.course_id from catalog.v_access_ends a where a.access_until <= now()))
+            and not exists (select from accounts.v_student_ends a
+                where a.user_id = s.user_id and a.course_id = e.course_id and a.access_until <= now())
+            and case when kind = 'quiet'
+                    then coalesce(e.last_viewed, e.date_joined, '-infinity') < now() - number * interval '1 day'
+                when kind in ('passed', 'unpassed') then (kind = 'passed') = exists (
+                    select from learning.v_lesson_state l where l.course_id = e.course_id
+                        and l.stepik_user_id = e.stepik_user_id and l.lesson_id = number and l.passed)
+                when kind in ('stuck', 'away') then exists (select from accounts.v_people_in_need p
+                        where p.need = kind and p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id)
+                    and (kind = 'stuck' or not exists (select from learning.v_enrolments o
+                        where o.course_id = any (readers.courses) and o.stepik_user_id = e.stepik_user_id
+                            and o.left_at is null and not o.is_teacher and o.last_viewed >= now() - interval '14 days'))
+                when kind = 'finishing' then (
+                    select count(*) > 1 and count(*) filter (where l.passed is not true) = 1 from learning.v_structure t
+                    left join learning.v_lesson_state l on l.course_id = t.course_id and l.lesson_id = t.lesson_id
+                        and l.stepik_user_id = e.stepik_user_id
+                    where t.course_id = e.course_id and not t.vanished and t.gradable_steps > 0)
+                else kind = 'everybody' end
+        union all
+        select b.user_id, b.course_id, null from billing.v_buyers b join accounts.v_students s using (user_id)
+        where kind = 'everybody' and b.course_id = any (readers.courses) and exists (select from access.v_entitlements t
+            where t.user_id = b.user_id and t.course_id = b.course_id and coalesce(t.until > now(), true))
+        union all
+        select student, readers.courses[1], null where kind = 'one') found
+    order by user_id, last_viewed desc nulls last, course_id $$;
+
+-- How a letter about `course` reaches a person now; always one row. `bot`: the first of `bots` that the person talks
+-- to, '' for e-mail, null for no way. Telegram is for people who are enrolled or have paid: of others the staff know
+-- only the e-mail, and a count must not tell them more. `is_stranger`: the person has neither paid nor come in to an
+-- account that an author made.
+create function way_to(person uuid, course bigint, writer uuid, is_offer boolean, bots text[], has_mail boolean)
+returns table (bot text, is_stranger boolean) language sql stable as $$
+    select case when not exists (select from accounts.v_refused_senders x where x.user_id = person
+                and (x.sender in ('course/' || course, 'user/' || writer) or x.sender in (
+                    select 'user/' || a.user_id from accounts.v_roles a where a.role = 'author' and a.course_id = course)))
+            then coalesce(
+                (select c.bot from telegram.chats c left join telegram.bots b on b.name = c.bot
+                    where n.by_telegram and (k.has_paid or k.is_enrolled) and c.bot = any (way_to.bots)
+                        and c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
+                        and (coalesce(b.courses, '{}') = '{}' or course = any (b.courses))
+                    order by array_position(way_to.bots, c.bot) limit 1),
+                (select '' from accounts.v_readers r where r.user_id = person and has_mail and n.by_email and n.email <> ''
+                    and (not is_offer or r.wants_offers or exists (select from billing.v_offer_consents o
+                        where o.user_id = person and o.given_at > coalesce(r.offers_decided_at, '-infinity')))))
+        end,
+        not k.has_paid and (not k.is_enrolled or (n.telegram_id is null
+            and exists (select from accounts.v_stepik_notes s where s.user_id = person)
+            and not exists (select from accounts.v_emails p where p.user_id = person and p.proved_at is not null)))
+    from (select exists (select from billing.v_buyers b where b.user_id = person and b.course_id = course) as has_paid,
+        exists (select from telegram.enrolment_of(person, course)) as is_enrolled offset 0) k
+    left join accounts.v_notice_settings n on n.user_id = person $$;
+
+-- Whom a letter would reach now; the count before sending and the list of recipients both come from here. `outcome` is
+-- null for people who get the letter. The daily limit counts for all courses of these courses' authors together.
+-- An automatic letter leaves out who was told of the occasion, and who has not been on Stepik for 30 days.
+create function addressees(courses bigint[], kind text, number bigint, student uuid, writer uuid, is_offer boolean,
+    is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
+returns table (user_id uuid, course_id bigint, occasion text, was_told boolean, bot text, is_stranger boolean, outcome text)
+language sql stable as $$
+    with found as materialized (
+        select r.user_id, r.course_id, o.occasion, t.was_told, w.bot, w.is_stranger
+        from telegram.readers(courses, kind, number, student) r
+        cross join lateral (select case kind when 'finishing' then kind
+            when 'away' then 'away/' || (r.last_viewed at time zone 'UTC')::date
+            when 'stuck' then 'stuck/' || coalesce((select lesson_id from telegram.lesson_ahead(r.user_id, r.course_id)), 0)
+            end as occasion offset 0) o
+        cross join lateral (select exists (select from telegram.told_occasions t
+            where t.user_id = r.user_id and t.course_id = r.course_id and t.occasion = o.occasion) as was_told) t
+        cross join lateral telegram.way_to(r.user_id, r.course_id, writer, is_offer, bots, has_mail) w
+        where not is_automatic or (not t.was_told and r.last_viewed > now() - interval '30 days'))
+    select *, case when bot is null then 'declined'
+        when is_stranger and count(*) filter (where is_stranger and bot is not null) over (order by user_id)
+            > strangers_a_day - (select count(*) from telegram.broadcasts b
+                join telegram.broadcast_recipients r using (broadcast_id)
+                where b.created_at > now() - interval '3 days' and b.started_at > now() - interval '1 day' and r.is_stranger
+                    and (r.course_id = any (addressees.courses) or r.course_id in (
+                        select theirs.course_id from accounts.v_roles a join accounts.v_roles theirs using (user_id, role)
+                        where role = 'author' and a.course_id = any (addressees.courses))))
+        then 'limited' end
+    from found $$;
+
+-- What a letter says of its reader and its sender; always one row. `contact` is the course's, or else the writer's
+-- e-mail. `reply_to` is the contact if that is an e-mail, or else the writer's. A writer who has left the
+-- course's staff is not named: automatic letters outlast them.
+create function letter_facts(person uuid, course bigint, writer uuid)
+returns table (first_name text, course_title text, contact text, reply_to text) language sql stable as $$
+    select coalesce((select r.first_name from accounts.v_readers r where r.user_id = person), ''),
+        coalesce(nullif(c.title, ''), course::text), coalesce(nullif(c.contact, ''), w.email, ''),
+        case when c.contact ~ '^[^@/]+@' then c.contact else coalesce(w.email, '') end
+    from (select) one left join catalog.v_course_heads c on c.course_id = course
+    left join accounts.v_notice_settings w on w.user_id = writer
+        and (exists (select from accounts.v_roles r where r.user_id = writer and (r.role = 'admin' or r.course_id = course))
+            or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course)) $$;
+
+-- A broadcast as the daemon reads it.
+create function broadcast_head(id uuid)
+returns table (stage text, course_ids bigint[], course_title text, author text) language sql stable as $$
+    select case b.state when 'confirmed' then 'accepted' when 'running' then 'sending' else b.state end, c.ids,
+        (select string_agg(coalesce(nullif(h.title, ''), course_id::text), ', ' order by course_id)
+            from unnest(c.ids) as course_id left join catalog.v_course_heads h using (course_id)),
+        coalesce((select email from accounts.v_notice_settings n where n.user_id = b.written_by), '')
+    from telegram.broadcasts b, lateral (select coalesce(b.courses, array[b.course_id]) as ids) c
+    where b.broadcast_id = id $$;

@@ -1,0 +1,126 @@
+-- Payments in Telegram Stars, and the gifts that a bot buys with them.
+
+create table star_invoices (
+    payment_id uuid primary key, -- billing's
+    link text not null, -- empty: Telegram has refused it
+    refusal text not null -- why, in Telegram's words
+);
+
+-- One invoice may be paid twice.
+create table star_payments (
+    charge_id text primary key, -- Telegram's; its refund has the same
+    bot text not null,
+    telegram_id bigint not null, -- who has paid
+    payment_id uuid not null, -- billing's, as the invoice names it
+    stars bigint not null,
+    paid_at timestamptz not null,
+    asked_by uuid, -- the last request for a refund that Telegram has answered
+    refusal text not null default '', -- what it said
+    returned_at timestamptz
+);
+create index star_payments_by_payment on star_payments (payment_id);
+create index star_payments_by_time on star_payments (bot, paid_at);
+create index star_payments_by_payer on star_payments (telegram_id);
+
+-- The last reading of a bot's catalogue and balance. A failed read is null.
+create table gift_lists (
+    bot text primary key,
+    gifts jsonb,
+    balance bigint,
+    read_at timestamptz not null -- when the reading began
+);
+
+-- How far gifts were looked for in a bot's list of transactions. Payments have their own cursor, bots.stars_read. The
+-- row is locked while a call is begun or settled.
+create table gift_cursors (
+    bot_id bigint primary key, -- Telegram's
+    passed integer not null
+);
+
+-- sendGift has no idempotency key, so each call is committed first, and an unknown outcome is settled from the list of
+-- transactions.
+create table gift_calls (
+    purchase_id uuid primary key, -- rewards'
+    bot text not null,
+    user_id uuid, -- the receiver; null: a channel, or the account is gone
+    channel text,
+    gift_id text not null,
+    stars bigint not null check (stars > 0), -- the expected price, then the price in the transaction
+    message text not null, -- emptied once Telegram has answered
+    state text not null default 'waiting'
+        check (state in ('waiting', 'asked', 'unknown', 'done', 'refused', 'not_done')),
+    reason text not null default '', -- events::gift_reason
+    detail text not null default '', -- Telegram's words, or the network's
+    wanted_at timestamptz not null default now(),
+    not_before timestamptz not null default now(),
+    bot_id bigint, -- Telegram's id of the bot that called
+    chat_id bigint, -- Telegram's id of the receiver, while a transaction is awaited
+    asked_at timestamptz, -- committed before the call
+    settled_at timestamptz,
+    transaction_id text,
+    unique (bot_id, transaction_id)
+);
+create unique index gift_calls_one_at_a_time on gift_calls (bot) where state = 'asked';
+-- Two such calls could not be told apart in the list of transactions.
+create unique index gift_calls_one_unsettled on gift_calls (bot, chat_id, gift_id) where state in ('asked', 'unknown');
+create index gift_calls_open on gift_calls (bot, wanted_at) where settled_at is null;
+create index gift_calls_awaiting on gift_calls (bot, chat_id) where chat_id is not null;
+create index gift_calls_by_time on gift_calls (bot, asked_at);
+create index gift_calls_by_user on gift_calls (user_id) where user_id is not null;
+
+-- Gifts in a bot's transactions that belong to no call: a restored backup has lost their calls.
+create table stray_gifts (
+    bot_id bigint not null,
+    transaction_id text not null,
+    chat_id bigint not null,
+    gift_id text not null,
+    stars bigint not null,
+    found_at timestamptz not null default now(),
+    primary key (bot_id, transaction_id)
+);
+
+-- A gift's still picture and its animation, checked. `content` is null if the file was refused.
+create table gift_stickers (
+    gift_id text not null,
+    kind text not null check (kind in ('thumbnail', 'animation')),
+    content_type text,
+    content bytea check (length(content) <= 1048576),
+    sha256 text generated always as (encode(sha256(content), 'hex')) stored,
+    fetched_at timestamptz not null default now(),
+    primary key (gift_id, kind)
+);
+
+create view v_star_invoices as select payment_id, link, refusal from star_invoices;
+
+create view v_star_payments as
+    select charge_id, bot, payment_id, stars, paid_at, asked_by, refusal, returned_at from star_payments;
+
+-- `gifts`: [{"gift_id": "5170145012310081615", "stars": 15, "emoji": "💝"}, …] in Telegram's order; a limited gift also
+-- has "remaining" and "total". `gifts` and `balance` are null if the read failed or is older than five minutes.
+-- The balance allows for gifts that were done since the reading.
+-- A bot belongs to the people who are authors of every course in v_bots.courses (empty: of all courses).
+create view v_gift_lists as
+    select l.bot, case when l.read_at > now() - interval '5 minutes' then l.gifts end as gifts,
+        case when l.read_at > now() - interval '5 minutes' then l.balance - (
+            select coalesce(sum(c.stars), 0)::bigint from gift_calls c
+            where c.bot = l.bot and c.state = 'done' and c.settled_at > l.read_at
+                and c.asked_at > l.read_at - interval '1 minute') end as balance,
+        l.read_at
+    from gift_lists l;
+
+-- waiting → asked → done, refused, or unknown → done, not_done. After a 429 or a call that was not sent, asked →
+-- waiting. not_done → done happens only if Telegram pays later than it promises. `stars` of a done call is what was
+-- paid.
+create view v_gift_calls as
+    select purchase_id, bot, gift_id, stars, state, reason, detail, wanted_at, asked_at, settled_at from gift_calls;
+
+-- `content` is image/webp, image/jpeg or image/png for a thumbnail, and unpacked Lottie (application/json) for an
+-- animation. `sha256` (hex) names it in addresses.
+create view v_gift_stickers as
+    select gift_id, kind, sha256, content_type, content from gift_stickers where content is not null;
+
+-- The people whom a bot has met, so that it can send them a gift. Join accounts.v_students by telegram_id.
+create view v_met_people as select bot, chat_id as telegram_id from chats where not is_group and gone_at is null;
+
+-- A refund in Stars needs a balance, so gift rules leave recent payments alone, except those of the bot's owners.
+create view v_kept_stars as select bot, telegram_id, stars, paid_at from star_payments where returned_at is null;

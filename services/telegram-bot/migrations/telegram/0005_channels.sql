@@ -1,0 +1,260 @@
+-- Channels and groups. An author connects one by making the bot its administrator. A private one is sold, or given with
+-- a course or a show.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- A channel or group in which a bot is, or was, an administrator.
+create table channels (
+    channel_id uuid primary key default gen_random_uuid(), -- also its item_id as goods
+    bot text not null,
+    chat_id bigint not null,
+    kind text not null check (kind in ('channel', 'group')),
+    title text not null,
+    username text, -- null: the chat is closed
+    -- The bot's rights. All are false once the bot is no administrator.
+    can_post boolean not null default false,
+    can_invite boolean not null default false,
+    can_restrict boolean not null default false,
+    added_by bigint, -- Telegram's id of the person who made the bot an administrator
+    course_id bigint, -- the course whose staff manage the channel; null until the author has chosen one
+    created_at timestamptz not null default now(),
+    with_course boolean not null default false, -- the course's students have it
+    -- Since when this bot has been an administrator; null: it is none. Telegram revokes an administrator's invite links
+    -- with the post, so a link that is older than this time is dead.
+    admin_since timestamptz,
+    -- Not null: somebody outside the course has added the bot again. These are its rights, which it does not use.
+    held_rights text[],
+    checked_at timestamptz not null default now(), -- when Telegram last told the bot's rights
+    unique (bot, chat_id)
+);
+create unique index channels_by_chat on channels (chat_id); -- two bots would turn away each other's buyers
+create index channels_by_course on channels (course_id);
+create index channels_by_adder on channels (added_by);
+
+-- A channel that comes with a show of its course.
+create table channel_shows (
+    channel_id uuid not null references channels on delete cascade,
+    show_id uuid not null,
+    primary key (channel_id, show_id)
+);
+create index on channel_shows (show_id);
+
+create view v_channels as
+    select channel_id, bot, chat_id, kind, title, username, can_post, course_id from channels where course_id is not null;
+
+-- A course's students on Stepik, with those who have left: leaving takes nothing away.
+create function ever_enrolled(course bigint) returns table (user_id uuid, joined_at timestamptz, is_teacher boolean)
+language sql stable as $$
+    select s.user_id, coalesce(e.date_joined, e.first_seen_at), e.is_teacher
+    from learning.v_enrolments e join accounts.v_students s using (stepik_user_id)
+    where e.course_id = course
+        and not exists (select from accounts.v_stepik_notes n where n.user_id = s.user_id and course <> all (n.courses))
+$$;
+
+-- Who has a course now, a row for each reason. In a course for buyers an enrolment counts only if it is older than
+-- that rule, and a student's own end does not shorten a purchase: both as for lessons. A revoke ends the course once
+-- staff have closed a lesson and no other is open.
+create function holders_of_course(course bigint) returns table (user_id uuid, until timestamptz)
+language sql stable as $$
+    select h.user_id, t.until
+    from (select e.user_id, o.access_until as until from telegram.ever_enrolled(course) e
+            left join accounts.v_student_ends o on o.user_id = e.user_id and o.course_id = course
+            where e.is_teacher or not exists (select from access.v_reserved_courses r
+                where r.course_id = course and r.since <= e.joined_at)
+        union all select user_id, until from access.v_entitlements
+            where course_id = course and slice <> 'monitor' and since <= now()) h
+    cross join lateral (select least(h.until,
+        (select access_until from catalog.v_access_ends a where a.course_id = course)) as until) t
+    where coalesce(t.until > now(), true)
+        and not exists (select from access.v_lesson_decision d
+            where d.user_id = h.user_id and d.course_id = course and d.reason = 'closed_by_hand'
+                and not exists (select from access.v_lesson_decision o where o.user_id = d.user_id and o.course_id = course and o.open))
+$$;
+
+-- A day more: a show may overrun, and its guests want the recording and the last answers.
+create function end_of_show_channel(ends_at timestamptz) returns timestamptz language sql stable
+return ends_at + interval '24 hours';
+
+-- The shows that give a channel now.
+create function given_shows()
+returns table (channel_id uuid, show_id uuid, course_id bigint, until timestamptz, is_free_for_students boolean)
+language sql stable as $$
+    select g.channel_id, g.show_id, s.course_id, telegram.end_of_show_channel(s.ends_at),
+        s.audience = 'course' and (not s.is_online or s.places is null)
+    from telegram.channel_shows g join tickets.v_shows s using (show_id)
+    where s.state = 'announced' and telegram.end_of_show_channel(s.ends_at) > now()
+$$;
+
+-- Who has a channel now, a row for each reason. PostgreSQL plans the function as a part of the query, so a condition
+-- on channel_id or user_id makes it cheap. The bot's rights and a public name change nothing here.
+--   why: product, course, show or staff; source: the id of the order, the course or the show
+--   until: when the reason ends by itself; null: never
+create function channel_rights() returns table (channel_id uuid, user_id uuid, why text, source text, until timestamptz)
+language sql stable as $$
+    select c.channel_id, b.user_id, 'product'::text, b.order_id::text, b.until
+    from telegram.channels c join billing.v_bought_goods b on b.item_id = c.channel_id and b.course_id = c.course_id
+    where b.since <= now() and coalesce(b.until > now(), true) and b.returned < b.quantity
+    union all select c.channel_id, h.user_id, 'course', c.course_id::text, h.until
+    from telegram.channels c cross join telegram.holders_of_course(c.course_id) h where c.with_course
+    union all select g.channel_id, a.user_id, 'show', g.show_id::text, g.until
+    from telegram.given_shows() g join tickets.v_admitted a using (show_id) where a.why in ('ticket', 'season')
+    union all select g.channel_id, e.user_id, 'show', g.show_id::text, g.until
+    from telegram.given_shows() g cross join telegram.ever_enrolled(g.course_id) e where g.is_free_for_students
+    union all select c.channel_id, r.user_id, 'staff', c.course_id::text, null
+    from telegram.channels c join accounts.v_roles r on r.course_id = c.course_id or r.role = 'admin'
+    where c.course_id is not null and r.role in ('author', 'admin')
+    union all select c.channel_id, m.user_id, 'staff', c.course_id::text, null
+    from telegram.channels c join accounts.v_team_members m using (course_id)
+$$;
+
+-- The courses in which the owner of a Telegram id has the right `sales`. `served`: those of a bot; empty: all.
+create function courses_sold_by(person bigint, served bigint[]) returns bigint[] language sql stable as $$
+    select array(select h.course_id from accounts.v_students s, catalog.v_course_heads h
+        where s.telegram_id = person and (served = '{}' or h.course_id = any (served))
+            and (exists (select from accounts.v_roles r where r.user_id = s.user_id
+                    and (r.role = 'admin' or r.role = 'author' and r.course_id = h.course_id))
+                or exists (select from accounts.v_team_members m where m.user_id = s.user_id
+                    and m.course_id = h.course_id and 'sales' = any (m.rights))))
+$$;
+
+create function has_room_for_channel(course bigint) returns boolean language sql stable as $$
+    select count(*) < 50 from telegram.channels where course_id = course
+$$;
+
+-- `rights` holds 'post', 'invite' and 'restrict'; null: the bot is no administrator.
+create function set_channel_rights(channel uuid, rights text[], is_held boolean) returns void language sql as $$
+    update telegram.channels set checked_at = now(), held_rights = case when is_held then rights end,
+        admin_since = case when rights is not null then coalesce(admin_since, now()) end,
+        can_post = not is_held and coalesce('post' = any (rights), false),
+        can_invite = not is_held and coalesce('invite' = any (rights), false),
+        can_restrict = not is_held and coalesce('restrict' = any (rights), false)
+    where channel_id = channel;
+    delete from telegram.channels where channel_id = channel and rights is null and course_id is null;
+$$;
+
+-- Stores what `person` has made of the bot in a chat. `bots` are the names of all bots in the settings.
+-- Returns what that person is told: connected, choose, back, other_bot, or null for nothing.
+create function note_channel(of_bot text, chat bigint, is_channel boolean, new_title text, new_username text,
+    rights text[], person bigint, served bigint[], bots text[]) returns text language plpgsql as $$
+declare
+    c telegram.channels;
+    sold bigint[] := telegram.courses_sold_by(person, served);
+    is_return boolean;
+    is_held boolean;
+begin
+    perform pg_advisory_xact_lock(hashtextextended('telegram.channels', chat));
+    select * into c from telegram.channels where chat_id = chat for no key update;
+    if not found then
+        if rights is null then
+            return null;
+        end if;
+        insert into telegram.channels (bot, chat_id, kind, title)
+        values (of_bot, chat, case when is_channel then 'channel' else 'group' end, new_title) returning * into c;
+    elsif c.bot <> of_bot then
+        if rights is null or c.admin_since is not null and c.bot = any (bots) then
+            return case when rights is not null and sold <> '{}' then 'other_bot' end;
+        end if;
+        update telegram.channels set bot = of_bot, admin_since = null where channel_id = c.channel_id returning * into c;
+    end if;
+
+    -- The chat may have changed hands while the bot was out, so only the course's staff bring the channel back.
+    is_return := rights is not null and (c.admin_since is null or c.held_rights is not null);
+    is_held := is_return and c.course_id is not null and c.course_id <> all (sold);
+    update telegram.channels set title = new_title, username = nullif(new_username, ''),
+        added_by = case when is_return or course_id is null and sold <> '{}' then person else added_by end
+    where channel_id = c.channel_id;
+    perform telegram.set_channel_rights(c.channel_id, rights, is_held);
+
+    if rights is null or not is_return and (c.course_id is not null or c.added_by = person) then
+        return null;
+    elsif c.course_id = any (sold) then
+        return 'back';
+    elsif c.course_id is null and cardinality(sold) = 1 and telegram.has_room_for_channel(sold[1]) then
+        update telegram.channels set course_id = sold[1] where channel_id = c.channel_id;
+        return 'connected';
+    end if;
+    delete from telegram.channels where channel_id in (select channel_id from telegram.channels
+        where added_by = person and course_id is null order by checked_at desc offset 20);
+    if sold <> '{}' then
+        return 'choose';
+    end if;
+    -- Anybody can add the bot. Strangers' chats displace only each other.
+    delete from telegram.channels where channel_id in (select channel_id from telegram.channels o
+        where course_id is null and not exists (select from accounts.v_students s where s.telegram_id = o.added_by
+            and (s.user_id in (select user_id from accounts.v_roles) or s.user_id in (select user_id from accounts.v_team_members)))
+        order by checked_at desc offset 1000);
+    return null;
+end $$;
+
+-- A group has become a supergroup with a new id. Telegram may tell of the bot in the supergroup first: that row has
+-- the newer rights, and gives way to the row that the buyers have.
+create function move_channel(old_chat bigint, new_chat bigint) returns void language plpgsql as $$
+declare
+    moved uuid;
+    newer telegram.channels;
+begin
+    perform pg_advisory_xact_lock(hashtextextended('telegram.channels', new_chat));
+    select channel_id into moved from telegram.channels where chat_id = old_chat for update;
+    if not found then
+        return;
+    end if;
+    delete from telegram.channels where chat_id = new_chat returning * into newer;
+    update telegram.channels set chat_id = new_chat, admin_since = case when admin_since is not null then now() end
+    where channel_id = moved;
+    if newer.admin_since is not null then
+        perform telegram.set_channel_rights(moved, array_remove(array[case when newer.can_post then 'post' end,
+                case when newer.can_invite then 'invite' end, case when newer.can_restrict then 'restrict' end], null),
+            (select held_rights is not null from telegram.channels where channel_id = moved));
+    end if;
+end $$;
+
+-- The people whose purchase of the channel has not ended.
+create function channel_buyers(c channels) returns bigint
+language sql stable security definer set search_path = telegram, pg_temp as $$
+    select count(distinct user_id) from billing.v_bought_goods
+    where item_id = c.channel_id and course_id = c.course_id and coalesce(until > now(), true)
+$$;
+
+-- Whether anybody depends on the bot to get in: a buyer, a product's next buyer, a student, or a coming show's guest.
+create function is_channel_promised(c channels) returns boolean
+language sql stable security definer set search_path = telegram, pg_temp as $$
+    select c.with_course or channel_buyers(c) > 0
+        or exists (select from billing.v_item_offers where item_id = c.channel_id and state = 'on_sale')
+        or exists (select from channel_shows g join tickets.v_shows s using (show_id)
+            where g.channel_id = c.channel_id and s.state = 'announced' and s.ends_at > now())
+$$;
+
+create view v_goods as
+    select channel_id as item_id, course_id, 'Telegram: ' || title as title, '/channels' as path
+    from channels where course_id is not null and username is null;
+
+-- Also of channels that are no goods, so that no other slice lets a caller take their ids.
+create view v_goods_terms as
+    select channel_id as item_id, null::boolean as is_once,
+        not (course_id is not null and username is null and can_invite and can_restrict) as is_paused,
+        'A closed channel or group in Telegram, for one Telegram account. After paying, you join it under “My channels”.' as about,
+        'A refund ends the access to the channel in Telegram.' as on_refund
+    from channels;
+
+-- A page must not promise a channel to somebody whom the bot cannot admit.
+create function is_show_channel_closed(show uuid) returns boolean
+language sql stable security definer set search_path = telegram, pg_temp as $$
+    select exists (select from tickets.v_shows
+        where show_id = show and (state = 'cancelled' or end_of_show_channel(ends_at) <= now()))
+$$;
+
+create view v_show_channels as
+    select g.show_id, c.title from channel_shows g join channels c using (channel_id)
+    where (c.can_invite or c.username is not null) and not is_show_channel_closed(g.show_id);
+
+create view channel_faults as
+    select 'channel_rights' as kind, course_id, null::timestamptz as since, 1::bigint as n, channel_buyers(c) as people,
+        title as detail
+    from channels c
+    where case when course_id is not null and not (can_invite and can_restrict) then is_channel_promised(c) end;
+
+create function account_of_member(person bigint) returns uuid
+language sql stable security definer set search_path = telegram, pg_temp as $$
+    select user_id from accounts.v_students where telegram_id = person
+$$;

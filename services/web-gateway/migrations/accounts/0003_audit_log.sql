@@ -1,0 +1,83 @@
+-- The audit log has a row for every write by a person. Requests to other daemons are stored too, so that their status
+-- can be read from the first moment.
+
+create table audit_log (
+    id bigint generated always as identity primary key,
+    at timestamptz not null default now(),
+    who text not null, -- the token's name, or 'environment'
+    on_behalf_of text, -- X-Actor
+    what text not null, -- 'user.create', 'course.connect', …
+    target text not null, -- 'user/<uuid>', 'course/<id>/lesson/<id>', …
+    before jsonb, -- without secrets: a changed secret shows as "changed"
+    after jsonb,
+    why text,
+    request_id text not null,
+    -- From where a write came: the address of the person's browser or of his tool.
+    address text,
+    -- The course that a row is about, out of its target ('course/5/rules', 'user/…/course/5/lesson/501'): an author
+    -- sees the rows of his courses.
+    course_id bigint
+        generated always as (substring(target from '(?:^|/)course/([0-9]{1,18})(?:/|$)')::bigint) stored,
+    api_key_id uuid, -- no reference: the row outlives the key
+    through text, -- the daemon that a person used: 'telegram-bot'
+    -- Who wrote the row: 'web-gateway', or the daemon whose broker login published the note. 'login/<name>' for a login
+    -- that is no daemon's, 'broker' for a note that was put into the queue by hand.
+    daemon text,
+    -- When another daemon's note arrived. `at` is that daemon's word, this is our own clock.
+    received_at timestamptz
+);
+create index audit_log_by_target on audit_log (target, id);
+-- What a person did, and what was done about him and his lessons ('user/<id>/course/…').
+create index audit_log_by_who on audit_log (who, id);
+create index audit_log_by_target_prefix on audit_log (target text_pattern_ops);
+create index audit_log_by_course on audit_log (course_id, id) where course_id is not null;
+create index audit_log_by_time on audit_log (at);
+create index audit_log_by_helper on audit_log using gin ((' ' || on_behalf_of) gin_trgm_ops)
+    where on_behalf_of is not null;
+create index audit_log_by_what on audit_log (what text_pattern_ops, id);
+
+create table requests (
+    request_id uuid primary key,
+    kind text not null,
+    course_id bigint not null,
+    lesson_id bigint,
+    user_id uuid,
+    stepik_user_id bigint,
+    actor text not null,
+    requested_at timestamptz not null default now(),
+    batch_id uuid, -- all that one press asked for
+    undone_at timestamptz,
+    reason text not null default '', -- for colleagues
+    for_student text,
+    constraint requests_kind_known
+        check (kind in ('grant', 'revoke', 'sync', 'audit', 'devices', 'takeover'))
+);
+create index requests_by_age on requests (requested_at);
+-- Each page of a student looks for that student's recent checks.
+create index requests_syncs_by_student on requests (stepik_user_id, requested_at) where kind = 'sync';
+create index requests_looks_by_student on requests (user_id, requested_at) where kind = 'devices';
+create index requests_by_batch on requests (batch_id) where batch_id is not null;
+create index requests_of_batches_by_user on requests (user_id, requested_at) where batch_id is not null;
+
+-- boomstream-grant carries out what is written down here, and undoes what was undone here.
+create view v_requests as
+    select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, requested_at, undone_at from requests;
+
+-- web-gateway may only add and read rows of the audit log. Erasing a deleted account is the only change, so it runs
+-- with the owner's rights.
+create function forget_in_audit_log(person uuid) returns void
+    language sql security definer set search_path = accounts, pg_temp as $$
+    update audit_log set
+      before = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else before end,
+      after = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else after end,
+      why = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else why end,
+      address = case when who = 'user/' || person or who like 'sign-in/%' then null else address end
+    where ((target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0')) or who = 'user/' || person)
+      and exists (select from users where id = person and deleted_at is not null)
+$$;
+revoke execute on function forget_in_audit_log(uuid) from public;
+
+-- boomstream-grant finds manual requests here even if their event was lost with its queue.
+create view v_requests_by_hand as
+    select request_id, kind, course_id, lesson_id, user_id, actor, reason, for_student, requested_at
+    from requests where kind in ('grant', 'revoke') and undone_at is null;

@@ -1,0 +1,30 @@
+-- Every domain event, once, in an order that a reader can follow without missing a transaction that commits late: by
+-- (xid, seq), and only rows whose xid is below pg_snapshot_xmin(pg_current_snapshot()).
+
+create table feed (
+    seq bigint generated always as identity primary key,
+    xid xid8 not null default pg_current_xact_id(),
+    event_id uuid not null,
+    event jsonb not null, -- the whole CloudEvents envelope
+    recorded_at timestamptz not null default now(),
+    -- Taken out of the event where it has them, to find a student's trail without reading the log.
+    type text not null,
+    course_id bigint,
+    lesson_id bigint,
+    stepik_user_id bigint,
+    user_id uuid
+);
+-- A message delivered twice is one row.
+create unique index feed_event_id_key on feed (event_id);
+create index feed_in_order on feed (xid, seq);
+create index feed_by_age on feed (recorded_at);
+create index feed_by_stepik_user on feed (stepik_user_id, course_id) where stepik_user_id is not null;
+create index feed_by_user on feed (user_id) where user_id is not null;
+-- What has changed in a course since a page was read.
+create index feed_of_courses on feed (course_id, recorded_at) where stepik_user_id is null and user_id is null;
+-- Passes that came to be while we watched; what is caught up says nothing about a day.
+create index feed_passes on feed (recorded_at) include (course_id, stepik_user_id, lesson_id)
+    where type = 'lesson_passed' and event->'data'->>'backfill' = 'false';
+
+-- Published: later daemons catch up from here, then follow their own queue.
+create view v_feed as select seq, xid, event, recorded_at from feed;

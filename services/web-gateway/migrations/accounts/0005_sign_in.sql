@@ -1,0 +1,277 @@
+-- Sessions, sign-in methods, second factors and API keys.
+
+create table sessions (
+    session_id uuid primary key, -- names it in the list of one's own sessions; opens nothing
+    token_hash bytea not null, -- SHA-256 of the token, which only the browser has
+    user_id uuid not null references users on delete cascade,
+    signed_in_by text not null,
+    created_at timestamptz not null default now(),
+    last_seen_at timestamptz not null default now(), -- to the hour: it is not written more often
+    expires_at timestamptz not null,
+    user_agent text not null default '', -- its first characters, for the person to know the device by
+    address text not null default '', -- of the sign-in
+    factor_at timestamptz, -- when the second factor was last shown in it
+    -- Actors, as the audit log names them.
+    lent_by text, -- the author whose code or link began it; null: the owner's own
+    constraint sessions_token_hash_size check (octet_length(token_hash) = 32),
+    constraint sessions_signed_in_by_known check (signed_in_by
+        in ('code', 'password', 'telegram', 'bot_link', 'google', 'stepik', 'mini_app', 'mail_link', 'staff_link'))
+);
+create unique index sessions_token_hash_key on sessions (token_hash);
+create index sessions_by_user on sessions (user_id);
+create index sessions_by_expiry on sessions (expires_at);
+
+-- One row per failed sign-in of the last hour or so. The account is stored as an HMAC: a copy of
+-- this table tells nobody which addresses were tried, whether they exist here or not.
+create table sign_in_failures (
+    failure_id bigint generated always as identity primary key,
+    account_hmac bytea not null,
+    address_hmac bytea,
+    at timestamptz not null default now()
+);
+create index sign_in_failures_by_account on sign_in_failures (account_hmac, at);
+create index sign_in_failures_by_age on sign_in_failures (at);
+
+-- A browser that was sent away and is to come back. All that must stay secret (state, nonce, PKCE verifier) is derived
+-- from its cookie under our key: here is only a hash of the cookie.
+create table sign_in_attempts (
+    cookie_hash bytea primary key, -- SHA-256
+    way text not null,
+    -- Who wants to link, in which session: with the session ends the wish. Nothing: a stranger signs in.
+    session_id uuid references sessions on delete cascade,
+    next text not null default '',
+    expires_at timestamptz not null,
+    -- One who wants another Stepik account in the place of the linked one.
+    replaces boolean not null default false,
+    constraint sign_in_attempts_cookie_hash_size check (octet_length(cookie_hash) = 32),
+    constraint sign_in_attempts_way_known check (way in ('google', 'telegram', 'stepik'))
+);
+create index sign_in_attempts_by_expiry on sign_in_attempts (expires_at);
+create index sign_in_attempts_by_session on sign_in_attempts (session_id);
+
+-- A link that signs somebody in once. A used one stays until it would have expired, so that what it was made from makes
+-- no second one.
+create table sign_in_links (
+    token_hash bytea primary key, -- SHA-256
+    user_id uuid not null references users on delete cascade,
+    signed_in_by text not null,
+    proof_hash bytea, -- SHA-256 of Telegram's signature that it was made for
+    expires_at timestamptz not null, -- of the link
+    forget_at timestamptz not null, -- of the row
+    used_at timestamptz,
+    handed_out_by text, -- who of the staff made it
+    constraint sign_in_links_token_hash_size check (octet_length(token_hash) = 32),
+    constraint sign_in_links_signed_in_by_known
+        check (signed_in_by in ('telegram', 'bot_link', 'mail_link', 'staff_link'))
+);
+create unique index sign_in_links_proof_key on sign_in_links (proof_hash);
+create index sign_in_links_by_age on sign_in_links (forget_at);
+create index sign_in_links_by_user on sign_in_links (user_id);
+
+-- Telegram's signed launch data may come again within its hour, and then continues the session that it began. It never
+-- begins a second one.
+create table mini_app_sign_ins (
+    proof_hash bytea primary key, -- SHA-256 of Telegram's signature of one launch
+    user_id uuid not null references users on delete cascade,
+    session_id uuid not null, -- no reference: the row is there to outlive its session
+    forget_at timestamptz not null, -- Telegram's word is too old by then
+    constraint mini_app_sign_ins_proof_hash_size check (octet_length(proof_hash) = 32)
+);
+create index mini_app_sign_ins_by_user on mini_app_sign_ins (user_id);
+create index mini_app_sign_ins_by_age on mini_app_sign_ins (forget_at);
+
+-- A key may do what both its scopes and its owner's current roles allow.
+create table api_keys (
+    key_id uuid primary key,
+    user_id uuid not null references users on delete cascade,
+    name text not null, -- what it is for, in its owner's words
+    hint text not null, -- its first characters; they open nothing
+    key_hash bytea not null, -- SHA-256; the key itself is shown once and kept nowhere
+    scopes text[] not null,
+    created_at timestamptz not null default now(),
+    expires_at timestamptz, -- nothing: until it is revoked
+    last_used_at timestamptz, -- to five minutes
+    is_end_told boolean not null default false, -- the owner is notified once, a week before the key expires
+    constraint api_keys_key_hash_size check (octet_length(key_hash) = 32),
+    constraint api_keys_are_for_something check (cardinality(scopes) > 0)
+);
+create unique index api_keys_key_hash_key on api_keys (key_hash);
+create index api_keys_by_user on api_keys (user_id);
+
+create table password_hashes (
+    user_id uuid primary key references users on delete cascade,
+    hash text not null, -- argon2id with its salt and costs, as libsodium writes it
+    set_at timestamptz not null default now()
+);
+
+-- A link that lets its holder set a password, once.
+create table password_links (
+    token_hash bytea primary key, -- SHA-256
+    user_id uuid not null references users on delete cascade,
+    expires_at timestamptz not null,
+    constraint password_links_token_hash_size check (octet_length(token_hash) = 32)
+);
+create index password_links_by_user on password_links (user_id);
+create index password_links_by_age on password_links (expires_at);
+
+-- What Telegram's login widget signs is valid for an hour and may be seen by others, so it is accepted only once.
+create table telegram_consents (
+    proof_hash bytea primary key, -- SHA-256 of Telegram's signature
+    forget_at timestamptz not null, -- Telegram's word is too old by then
+    constraint telegram_consents_proof_hash_size check (octet_length(proof_hash) = 32)
+);
+create index telegram_consents_by_age on telegram_consents (forget_at);
+
+-- Confirms a change of address. The link goes to the new address, and the old one is notified.
+create table email_links (
+    token_hash bytea primary key, -- SHA-256
+    user_id uuid not null references users on delete cascade,
+    email text not null, -- where the link was mailed to, and what he wants to have
+    expires_at timestamptz not null,
+    constraint email_links_token_hash_size check (octet_length(token_hash) = 32)
+);
+create index email_links_by_user on email_links (user_id);
+create index email_links_by_age on email_links (expires_at);
+
+-- One side is proved, the other is waited for. Whoever brings the token is the other.
+create table telegram_links (
+    token_hash bytea primary key, -- SHA-256
+    user_id uuid references users on delete cascade, -- whose account here …
+    telegram_id bigint, -- … or whose at Telegram
+    telegram_username text not null default '',
+    -- An author may let a student in who was never here; his invitation ends when the student comes by himself.
+    only_newcomer boolean not null default false,
+    expires_at timestamptz not null,
+    handed_out_by text, -- the same, or the author whose lent session made it
+    constraint telegram_links_token_hash_size check (octet_length(token_hash) = 32),
+    constraint telegram_links_one_side check ((user_id is null) <> (telegram_id is null))
+);
+create index telegram_links_by_user on telegram_links (user_id);
+create index telegram_links_by_age on telegram_links (expires_at);
+
+-- The code that was mailed last for a Telegram account. There is a row for an e-mail that nobody has, too: it can't be
+-- told from the others by what happens.
+create table telegram_codes (
+    telegram_id bigint primary key,
+    user_id uuid references users on delete cascade,
+    code_hmac bytea not null,
+    tries integer not null default 0,
+    expires_at timestamptz not null
+);
+create index telegram_codes_by_user on telegram_codes (user_id);
+create index telegram_codes_by_age on telegram_codes (expires_at);
+
+-- What Stepik has said about somebody in front of a browser who is not signed in here yet. With whatever they sign in
+-- next in that browser, the account there becomes theirs here.
+create table stepik_proofs (
+    cookie_hash bytea primary key, -- SHA-256 of what only that browser has
+    stepik_user_id bigint not null,
+    first_name text not null,
+    last_name text not null,
+    emails text[] not null, -- that Stepik has verified, the first one first
+    courses bigint[] not null, -- connected here, where Stepik says that they learn
+    next text not null,
+    expires_at timestamptz not null,
+    constraint stepik_proofs_cookie_hash_size check (octet_length(cookie_hash) = 32)
+);
+create index stepik_proofs_by_age on stepik_proofs (expires_at);
+
+-- Changes of sign-in methods of which the person has not been notified yet: one row a person, and what follows soon
+-- joins it.
+create table way_in_notices (
+    notice_id uuid primary key,
+    user_id uuid not null references users on delete cascade,
+    email text, -- where they could be reached before it; nothing: not by mail
+    telegram_id bigint, -- the same
+    language text not null,
+    changes jsonb not null, -- [{"text": …, "with": {…}}], texts of the catalogue
+    due_at timestamptz not null,
+    told_at timestamptz,
+    by_telegram boolean not null default false -- the bot tells it
+);
+create unique index way_in_notices_waiting on way_in_notices (user_id) where told_at is null;
+create index way_in_notices_by_user on way_in_notices (user_id, told_at);
+create index way_in_notices_by_age on way_in_notices (told_at);
+
+-- Required of admins and optional for others, so that a stolen password, mailbox or Telegram account is not enough.
+create table second_factors (
+    user_id uuid primary key references users on delete cascade,
+    secret_box bytea not null, -- sealed: 20 bytes that the device and we know
+    made_at timestamptz not null default now(),
+    confirmed_at timestamptz, -- by a code of it; nothing: it was only shown
+    last_step bigint not null default 0, -- half minutes since 1970 of the last code: none counts twice
+    bot_until timestamptz -- until then the bot's staff commands are open
+);
+
+create table recovery_codes (
+    user_id uuid not null references users on delete cascade,
+    code_hmac bytea not null,
+    used_at timestamptz,
+    primary key (user_id, code_hmac)
+);
+
+-- What the bot has shown to a Telegram user, until the user says that it is theirs.
+create table telegram_questions (
+    telegram_id bigint primary key,
+    question_id uuid not null,
+    token_hash bytea, -- of the link that was opened; null: a phone number was shared
+    user_ids uuid[] not null, -- the accounts that were named
+    expires_at timestamptz not null
+);
+
+-- The code and the link of a sign-in email belong to an address, which may have no account yet.
+create table email_sign_ins (
+    sign_in_id uuid primary key,
+    email text not null,
+    link_hash bytea not null unique, -- SHA-256 of the link's token
+    code_hmac bytea not null, -- of the eight digits
+    browser_hash bytea not null, -- the digits count only in the browser that asked for the letter
+    next text not null, -- the page that the person came for
+    wrong_tries integer not null default 0,
+    code_until timestamptz not null,
+    expires_at timestamptz not null,
+    used_at timestamptz
+);
+create index email_sign_ins_by_email on email_sign_ins (lower(email));
+create index email_sign_ins_by_expiry on email_sign_ins (expires_at);
+
+-- Wakes the gateways, which close the event streams of ended sessions. They find expired sessions by polling once a
+-- minute.
+create function tell_ended_session() returns trigger language plpgsql as $$
+begin
+    notify session_ended;
+    return null;
+end
+$$;
+create trigger tell_ended after delete on sessions
+    for each row when (old.expires_at > now()) execute function tell_ended_session();
+
+create view v_way_in_notices as
+    select notice_id, user_id, telegram_id, language, changes, told_at
+    from way_in_notices where by_telegram and told_at > now() - interval '1 day';
+
+-- Staff whose commands the bot does not carry out now.
+create view v_locked_staff as
+    select u.id as user_id from users u left join second_factors f on f.user_id = u.id and f.confirmed_at is not null
+    where exists (select from user_roles r where r.user_id = u.id)
+    and case when f.user_id is not null then coalesce(f.bot_until <= now(), true)
+          else exists (select from user_roles r where r.user_id = u.id and r.role = 'admin')
+         or not exists (select from user_roles r where r.user_id = u.id and r.bot_until > now()) end;
+
+-- Accounts that a launch of the Mini App made, and that still have Telegram as their only way in.
+create view v_app_accounts as
+    select u.id as user_id from users u
+    where u.created_by = 'sign-in/mini_app' and u.deleted_at is null and u.email like '%.invalid'
+        and u.google_sub is null and u.stepik_user_id is null
+        and not exists (select from password_hashes p where p.user_id = u.id)
+        and not exists (select from user_roles r where r.user_id = u.id);
+
+-- Telegram accounts that their owners linked on the site within the last hour: not in the bot, and not by signing up.
+create view v_new_telegram_links as
+    select u.id as user_id, u.telegram_id, u.first_name, u.telegram_proved_at as linked_at from users u
+    where u.deleted_at is null and u.telegram_proved_at > now() - interval '1 hour'
+        and exists (select from audit_log a where a.target = 'user/' || u.id and a.what = 'identity.link'
+            and a.after ->> 'way' = 'telegram' and a.at >= u.telegram_proved_at and a.who = a.target and a.through is null);
+
+-- stage stops playback when the session that asked for it has ended.
+create view v_sessions as select session_id from sessions where expires_at > now();

@@ -1,0 +1,74 @@
+-- Links to the player, and what students have watched.
+
+-- A link works once, for a minute, in the session that asked for it, so that no page, log or history holds the
+-- student's code.
+create table play_links (
+    link_id uuid primary key, -- the link is an HMAC of it under our key: this table alone plays nothing
+    id_hash bytea not null, -- SHA-256 of what stands in the link
+    session_id uuid not null references sessions on delete cascade,
+    user_id uuid not null references users on delete cascade,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    part integer not null,
+    created_at timestamptz not null default now(),
+    expires_at timestamptz not null,
+    used_at timestamptz,
+    look_request uuid, -- its player did not start: the request to find out why
+    -- What of a player's seconds is in `watching` already: it tells how many there were since it began.
+    played integer not null default 0,
+    constraint play_links_id_hash_size check (octet_length(id_hash) = 32)
+);
+create unique index play_links_id_hash_key on play_links (id_hash);
+create index play_links_by_session on play_links (session_id, lesson_id);
+create index play_links_by_user on play_links (user_id);
+create index play_links_by_expiry on play_links (expires_at);
+
+-- Who has played a lesson's video. Play links live for an hour, and the audit log knows only who asked.
+create table watched (
+    course_id bigint not null,
+    lesson_id bigint not null,
+    user_id uuid not null references users on delete cascade,
+    first_at timestamptz not null default now(),
+    last_at timestamptz not null default now(),
+    plays integer not null default 1,
+    -- How often each of two accounts had played the lesson when they were joined. Billing shows a seller what was
+    -- bought twice only if one of the two purchases was never opened.
+    plays_of_stayed integer not null default 0,
+    plays_of_joined integer not null default 0,
+    primary key (course_id, lesson_id, user_id)
+);
+create index watched_by_user on watched (user_id);
+
+-- Students with an open page, whose results stepik-sync reads more often. Unlogged, because each gateway rewrites its
+-- row every few seconds.
+create unlogged table lookers (
+    gateway text primary key,
+    stepik_user_ids bigint[] not null,
+    until timestamptz not null -- a gateway that is killed says nothing
+);
+
+-- Playback resumes where the student stopped, on any device.
+create table watching (
+    user_id uuid not null references users on delete cascade,
+    course_id bigint not null,
+    lesson_id bigint not null,
+    part integer not null,
+    position integer not null default 0, -- seconds from the beginning, where the student was last
+    played integer not null default 0, -- seconds, however often
+    ended_at timestamptz, -- seen to the end for the first time
+    first_at timestamptz not null default now(),
+    last_at timestamptz not null default now(),
+    primary key (user_id, course_id, lesson_id, part)
+);
+create index watching_by_lesson on watching (course_id, lesson_id);
+
+create view v_lookers as
+    select distinct unnest(stepik_user_ids) as stepik_user_id from lookers where until > now();
+
+-- boomstream-grant removes a student's previous code once they have watched with the new one.
+create view v_watched as select user_id, course_id, lesson_id, last_at from watched;
+
+create view v_watching as
+    select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end from watching;
+
+create view v_joined_plays as select user_id, course_id, lesson_id, plays_of_stayed, plays_of_joined from watched;

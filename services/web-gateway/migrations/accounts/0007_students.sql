@@ -1,0 +1,284 @@
+-- Importing and inviting students, and which students a member of staff may see and help.
+--
+-- The planner inlines words_of(), students_in_scope(), courses_of_student(), furthest_lessons() and open_to_leavers().
+-- Keep each a single select in `language sql`, neither volatile nor strict.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- An uploaded table is stored with the outcome of each row, so that the author can preview it and the import resumes
+-- after a crash.
+create table imports (
+    import_id uuid primary key,
+    user_id uuid not null references users on delete cascade, -- whose it is; nobody else sees it
+    file_name text not null,
+    unused text[] not null, -- columns that are none of ours
+    state text not null default 'looked_at',
+    created_at timestamptz not null default now(),
+    started_at timestamptz,
+    finished_at timestamptz,
+    request_id text not null default '', -- that started it, and from where, for the audit log
+    address text not null default '',
+    encoding text not null default '',
+    separator text not null default '', -- , ; or a tab; empty: one column
+    constraint imports_state_known check (state in ('looked_at', 'running', 'done'))
+);
+create index imports_running on imports (started_at) where state = 'running';
+create index imports_by_user on imports (user_id, created_at);
+create index imports_by_age on imports (created_at);
+
+create table import_rows (
+    import_id uuid not null references imports on delete cascade,
+    line integer not null, -- of the file
+    email text not null,
+    first_name text not null,
+    last_name text not null,
+    stepik_user_id bigint,
+    code_box bytea, -- sealed; after it was created: only a code that was made up
+    locale text not null,
+    outcome text not null,
+    fault_column text not null default '', -- of a refused one
+    fault_reason text not null default '',
+    phone text,
+    fault_said jsonb, -- ["text of the catalogue", [["place", "what goes into it"], …]]
+    fills text[] not null default '{}', -- fields that the account lacks and the table has
+    primary key (import_id, line),
+    constraint import_rows_outcome_known
+        check (outcome in ('new', 'created', 'known', 'fills', 'filled', 'refused'))
+);
+create index import_rows_waiting on import_rows (import_id, line) where outcome in ('new', 'fills');
+
+-- What became of the last find for an account.
+create table stepik_finds (
+    user_id uuid primary key references users on delete cascade,
+    course_id bigint not null, -- whose learners were searched
+    stepik_user_id bigint not null,
+    outcome text not null,
+    found_at timestamptz not null default now(),
+    constraint stepik_finds_outcome_known check (outcome in
+        ('linked',
+        'somebody_elses', -- another account is linked to this Stepik id
+        'others_student', -- who made the account may not link somebody who learns in another author's course
+        'unclear')) -- another account's e-mail contains this one: Stepik may have found that person
+);
+
+-- Who is stuck, absent or without an account. That is too slow for a page, so the gateway computes it every minute.
+create table people_in_need (
+    need text not null check (need in ('stuck', 'away', 'no_account')),
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    last_viewed timestamptz,
+    primary key (need, course_id, stepik_user_id)
+);
+
+-- One student's end of access to a course. The reason is in the audit log.
+create table student_ends (
+    user_id uuid not null references users on delete cascade,
+    course_id bigint not null,
+    access_until timestamptz not null,
+    primary key (user_id, course_id)
+);
+create index on student_ends (access_until);
+
+-- A calendar app reads from a secret URL, without a session.
+create table calendar_links (
+    user_id uuid primary key references users on delete cascade,
+    token_hash bytea not null unique, -- SHA-256 of the secret in the address
+    created_at timestamptz not null default now()
+);
+
+-- No row has an address: a letter reads it from the account or the guest when its turn comes.
+create table invitation_letters (
+    invited_id uuid primary key, -- an imported account, or a guest
+    import_id uuid, -- null: a guest
+    host_id uuid not null, -- who asked for the letter
+    course_id bigint, -- null: the host has no course, or several
+    senders text[] not null, -- as in refused_senders
+    asked_at timestamptz not null default now(),
+    -- Also set if the letter was held back, so that its host does not learn who has blocked them.
+    sent_at timestamptz,
+    address_hmac bytea, -- null: no letter went out
+    token uuid not null unique default gen_random_uuid(), -- in the link that blocks; it opens nothing else
+    is_refused boolean not null default false
+);
+create index invitation_letters_waiting on invitation_letters (host_id) where sent_at is null;
+create index invitation_letters_by_time on invitation_letters (sent_at);
+create index invitation_letters_by_address on invitation_letters (address_hmac);
+create index invitation_letters_by_import on invitation_letters (import_id);
+
+-- Published: accounts without a Stepik id, and among whose learners each may be looked for. The accounts that an author
+-- has made are of that author's courses, all others of any. Staff say themselves who they are on Stepik.
+create view v_without_stepik as
+    select u.id as user_id, u.email, u.changed_at,
+        coalesce(u.created_by, '') not like 'user/%'
+            or exists (select 1 from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
+            as in_any_course,
+        array(select r.course_id from user_roles r
+               where 'user/' || r.user_id = u.created_by and r.role = 'author' and r.course_id is not null) as courses
+    from users u
+    where u.stepik_user_id is null and u.deleted_at is null and u.email like '%@%' and u.email not like '%.invalid'
+       and not exists (select 1 from user_roles r where r.user_id = u.id);
+
+-- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
+-- columns).
+create view v_personal_data as select null::text as part, null::uuid as user_id, null::jsonb as data where false;
+
+-- What each request needs to know of whoever has signed in.
+create view known_people as
+    select u.id as user_id, u.email, u.first_name, u.last_name, u.locale, u.time_zone, u.deleted_at,
+        array(select distinct r.role from user_roles r where r.user_id = u.id) as roles,
+        array(select r.course_id from user_roles r where r.user_id = u.id and r.role = 'author') as courses,
+        exists (select from second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
+        case when exists (select from team_members m where m.user_id = u.id) then teams_of(u.id) else '{}' end as teams
+    from users u;
+
+-- What a person is found by: e-mail, name (either order) and Telegram name, each behind a blank. The index
+-- users_by_words is on the same expression.
+create function words_of(u users) returns text language sql immutable as $$
+    select ' ' || u.email || E' \n ' || u.first_name || ' ' || u.last_name || ' ' || u.first_name || E' \n '
+        || u.telegram_username $$;
+
+-- Whether the person has come in at least once: has signed in, or linked an account elsewhere.
+create function has_come_in(person uuid) returns boolean language sql stable as $$
+    select exists (select from accounts.audit_log
+        where target = 'user/' || person and what in ('session.start', 'identity.link')) $$;
+
+-- Where a Stepik number counts that `actor` writes down: an author's word is good for their own courses. Null:
+-- everywhere.
+create function courses_of_note(actor text) returns bigint[] language sql stable as $$
+    select array(select course_id from accounts.user_roles where 'user/' || user_id = actor and role = 'author' order by 1)
+    where accounts.acts_as_author(actor) $$;
+
+-- In plpgsql, so that only the rows that need it pay for it.
+create function learns_with(author text, person uuid) returns boolean language plpgsql stable as $$
+begin
+    return exists (select from accounts.courses_of_student(person) c where c.course_id = any (accounts.courses_of_note(author)));
+end $$;
+
+-- Whether `created_by` still gives rights. An author can write anybody's address, so after the owner's first proof
+-- it does only while the owner has one of that author's courses.
+create function maker_counts(u users) returns boolean language sql stable as $$
+    select case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null then true
+        else not accounts.acts_as_author(u.created_by) or accounts.learns_with(u.created_by, u.id) end $$;
+
+-- The accounts that a member of the staff sees. storage/student_scope.hpp explains the arguments.
+create function students_in_scope(everybody boolean, courses bigint[], creator text) returns setof users
+language sql stable as $$
+    select * from accounts.users u where u.deleted_at is null and (everybody
+        or exists (select from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
+            and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses))
+        or (u.created_by = creator and accounts.maker_counts(u))) $$;
+
+-- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave
+-- doesn't count: with an invitation an author could else keep the student's own author from helping.
+-- Joining turns the other account's lessons into grants by hand, which say nothing of whose student somebody is.
+create function courses_of_student(person uuid) returns table (course_id bigint) language sql stable as $$
+    select e.course_id from accounts.users u join learning.v_enrolments e using (stepik_user_id)
+    where u.id = person and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+    union select g.course_id from access.v_grants g
+    where g.user_id = person and g.entitled_by is null and g.cause not in ('manual', 'always')
+    union select g.course_id from accounts.users j join access.v_grants g on g.user_id = j.id
+    where j.joined_to = person and g.entitled_by is null and g.cause not in ('manual', 'always')
+    union select unnest(d.courses) from accounts.v_personal_data d where d.user_id = person $$;
+
+-- Each student of a course with the last lesson that they have passed, by its place in the course (0: none), and
+-- whether they have been away for two weeks.
+create function furthest_lessons(course bigint)
+returns table (stepik_user_id bigint, date_joined timestamptz, last_viewed timestamptz, lesson_id bigint, is_gone boolean)
+language sql stable as $$
+    with places as materialized (
+            select lesson_id, row_number() over (order by module_position, lesson_position, lesson_id) as nth
+            from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
+        far as materialized (select l.stepik_user_id, max(p.nth) as nth from learning.v_lesson_state l
+            join places p using (lesson_id) where l.course_id = course and l.passed group by l.stepik_user_id)
+    select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(p.lesson_id, 0),
+        coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days'
+    from learning.v_enrolments e left join far f using (stepik_user_id) left join places p on p.nth = f.nth
+    where e.course_id = course and e.left_at is null and not e.is_teacher $$;
+
+-- The lessons that are still open to students who have left their course. What was closed just now counts no more,
+-- whether or not boomstream-grant has heard of it. What somebody bought stays theirs.
+create function open_to_leavers() returns table (user_id uuid, course_id bigint, left_at timestamptz, lesson_id bigint)
+language sql stable as $$
+    select u.id, e.course_id, e.left_at, g.lesson_id from learning.v_enrolments e
+    join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
+    join access.v_grants g on g.user_id = u.id and g.course_id = e.course_id and g.state <> 'revoked'
+    where e.left_at is not null and g.revoked_by is null
+        and not exists (select from access.v_entitlements b where b.user_id = u.id and b.course_id = g.course_id
+            and coalesce(b.lesson_id, g.lesson_id) = g.lesson_id and coalesce(b.until > now(), true))
+        and not exists (select from accounts.requests r where r.user_id = u.id and r.course_id = g.course_id
+            and r.lesson_id = g.lesson_id and r.batch_id is not null and r.kind = 'revoke' and r.undone_at is null
+            and r.requested_at > now() - interval '1 minute') $$;
+
+-- Passes that no first sweep found. The index feed_passes has the same condition.
+create view fresh_passes as
+    select event_id, stepik_user_id, course_id, lesson_id, recorded_at from feed
+    where type = 'lesson_passed' and event->'data'->>'backfill' = 'false';
+
+-- An import with the numbers of its rows, and of the accounts that the importer has made for them.
+create view import_summaries as
+    select i.*, counted.* from imports i cross join lateral (
+        select count(*) as total, count(*) filter (where r.outcome = 'new') as waiting,
+            count(*) filter (where r.outcome = 'created') as created,
+            count(*) filter (where r.outcome = 'known') as known,
+            count(*) filter (where r.outcome = 'fills') as fills,
+            count(*) filter (where r.outcome = 'filled') as filled,
+            count(*) filter (where r.outcome = 'refused') as refused,
+            count(u.id) as people, count(u.stepik_user_id) as linked
+        from import_rows r left join users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
+            and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
+            -- The case keeps the planner from asking this of all accounts.
+            and case when r.line is not null then maker_counts(u) end
+        where r.import_id = i.import_id) counted;
+
+-- Whether a session or link that `lender` handed out still opens the account. An author's does until the account has a
+-- role or a course of somebody else's. In plpgsql, so that the statement which begins every request plans none of this.
+create function may_lend(lender text, person uuid) returns boolean language plpgsql stable as $$
+begin
+    return not accounts.is_only_author(lender)
+        or (not exists (select from accounts.user_roles where user_id = person)
+            and array(select c.course_id from accounts.courses_of_student(person) c where c.course_id is not null)
+                <@ accounts.courses_lent_by(lender));
+end $$;
+
+-- Sessions in which only `courses` may be bought, because their author has a way into the account: the author's code or
+-- link began the session, or the author made the account and nobody has chosen a way in since.
+create view v_lent_sessions as
+    select s.session_id, array(select r.course_id from user_roles r
+            where 'user/' || r.user_id = coalesce(s.lent_by, u.created_by) and r.role = 'author'
+        union select m.course_id from v_team_members m
+            where 'user/' || m.user_id = s.lent_by and 'sign_in_links' = any (m.rights)) as courses
+    from sessions s join users u on u.id = s.user_id
+    where s.lent_by is not null or (s.signed_in_by in ('code', 'staff_link') and u.created_by like 'user/%'
+        and coalesce(u.email_proved_at, u.email_closed_at, u.stepik_proved_at, u.telegram_proved_at) is null
+        and u.google_sub is null and not exists (select from password_hashes p where p.user_id = u.id)
+        and not exists (select from user_roles r
+            where r.user_id = u.id or ('user/' || r.user_id = u.created_by and r.role not in ('author', 'member'))));
+
+-- The courses whose students `actor` may let in again, as their author or by the tick.
+create function courses_lent_by(actor text) returns bigint[] language sql stable as $$
+    select array(select course_id from accounts.user_roles where 'user/' || user_id = actor and role = 'author'
+        union select course_id from accounts.v_team_members
+        where 'user/' || user_id = actor and 'sign_in_links' = any (rights)) $$;
+
+create view v_people_in_need as select need, course_id, stepik_user_id from people_in_need;
+
+create view v_student_ends as select user_id, course_id, access_until from student_ends;
+
+create view v_invitation_letters as select invited_id, sent_at from invitation_letters;
+
+-- Whether only an author's note of a Stepik number ties the account's owner to that author's courses. The owner
+-- confirms the note by proving the number, by buying there, or by watching there after the first proof: before the
+-- proof the author could have watched. In plpgsql, so that only the rows that need it pay for it. An author must not
+-- gain a student by entering a stranger's address beside a Stepik id that the author controls.
+create function is_only_noted(u users) returns boolean language plpgsql stable as $$
+begin
+    if u.stepik_user_id is null or u.stepik_courses is null or u.stepik_proved_at is not null
+        or (u.google_sub is null and coalesce(u.email_proved_at, u.telegram_proved_at) is null) then
+        return false;
+    end if;
+    return not exists (select from accounts.watched w where w.user_id = u.id and w.course_id = any (u.stepik_courses)
+            and w.last_at > coalesce(least(u.email_proved_at, u.email_closed_at, u.telegram_proved_at), '-infinity'))
+        and not exists (select from accounts.v_personal_data d where d.user_id = u.id and d.courses && u.stepik_courses);
+end $$;

@@ -1,0 +1,143 @@
+-- What authors decide: courses with their encrypted keys, the videos of each lesson, and the rules that open lessons.
+
+create table courses (
+    course_id bigint primary key, -- Stepik's id
+    title text not null default '',
+    state text not null default 'connected',
+    source text not null, -- 'environment' wins: it is written again at each start
+    stepik_client_id text not null,
+    stepik_client_secret_box bytea not null, -- bound to (catalog.courses, stepik_client_secret_box, course_id)
+    boomstream_api_key_box bytea, -- bound to (catalog.courses, boomstream_api_key_box, course_id)
+    default_subscription text, -- used where a lesson's media name none
+    access_until timestamptz, -- null: never ends
+    sweep_seconds integer, -- null: the pace that stepik-sync is set to
+    connected_at timestamptz not null default now(),
+    changed_at timestamptz not null default now(),
+    stepik_keys_at timestamptz, -- when the keys were entered; they are never shown again
+    boomstream_key_at timestamptz,
+    map_version bigint not null default 0,
+    end_told timestamptz, -- the end of access that access_ended has told of
+    contact text not null default '', -- an e-mail, '@name' at Telegram, or an https address
+    steps_away_at timestamptz, -- null: the first steps are shown while one of them is to be done
+    locks_asked_at timestamptz, -- when the author last asked for a subscription per video
+    constraint courses_id_positive check (course_id > 0),
+    constraint courses_state_known check (state in ('connected', 'paused')),
+    constraint courses_source_known check (source in ('environment', 'admin')),
+    constraint courses_sweep_sane check (sweep_seconds between 10 and 86400)
+);
+
+-- 'group': one code opens every video of the subscription at Boomstream; 'single': it holds one lesson's videos.
+create table subscriptions (
+    course_id bigint not null references courses,
+    subscription_code text not null,
+    kind text not null default 'group',
+    set_at timestamptz not null default now(),
+    primary key (course_id, subscription_code),
+    constraint subscriptions_kind_known check (kind in ('group', 'single'))
+);
+
+create table lesson_media (
+    course_id bigint not null references courses,
+    lesson_id bigint not null,
+    part integer not null,
+    boom_media text not null,
+    subscription_code text,
+    title text not null default '',
+    set_at timestamptz not null default now(),
+    primary key (course_id, lesson_id, part),
+    constraint lesson_media_once unique (course_id, boom_media),
+    constraint lesson_media_part_positive check (part >= 1),
+    constraint lesson_media_code_form check (boom_media ~ '^[A-Za-z0-9]{8}$')
+);
+
+create table access_rules (
+    course_id bigint not null references courses,
+    scope text not null,
+    scope_id bigint not null, -- module or lesson; for the scope 'course' the course itself
+    rule text not null,
+    days integer,
+    set_at timestamptz not null default now(),
+    primary key (course_id, scope, scope_id),
+    constraint access_rules_scope_known check (scope in ('course', 'module', 'lesson')),
+    constraint access_rules_rule_known
+        check (rule in ('on_pass', 'always', 'on_enrolment', 'with_previous', 'after_days', 'manual')),
+    constraint access_rules_days check ((rule = 'after_days') = (days is not null) and coalesce(days, 0) >= 0)
+);
+
+-- Lessons that play for visitors. Asking again sets a new time, so boomstream-grant retries what Boomstream had
+-- refused.
+create table free_lessons (
+    course_id bigint not null references courses,
+    lesson_id bigint not null,
+    asked_at timestamptz not null default now(),
+    primary key (course_id, lesson_id)
+);
+
+-- A stream's recording on its way into a lesson. stage sends the file, and never sees the course's key. The last wish
+-- for each show.
+create table uploads (
+    show_id uuid primary key,
+    upload_id uuid not null default gen_random_uuid(),
+    course_id bigint not null references courses on delete cascade,
+    lesson_id bigint not null,
+    title text not null, -- of the video in the lesson
+    file_title text not null, -- the video is found at Boomstream by this title
+    upload_url text, -- while waiting; null: Boomstream has the file already
+    state text not null default 'waiting'
+        check (state in ('waiting', 'done', 'not_arrived', 'not_processed', 'not_attached')),
+    boom_media text,
+    asked_at timestamptz not null default now(),
+    look_at timestamptz not null default now()
+);
+
+-- Published.
+create view v_courses as
+    select course_id, title, state, source, stepik_client_id, stepik_client_secret_box, boomstream_api_key_box,
+        default_subscription, access_until, sweep_seconds, connected_at, changed_at
+    from courses;
+
+create view v_lesson_media as
+    select course_id, lesson_id, part, boom_media, subscription_code, title from lesson_media;
+
+create view v_subscriptions as select course_id, subscription_code, kind from subscriptions;
+
+create view v_access_rules as select course_id, scope, scope_id, rule, days, set_at from access_rules;
+
+create sequence map_versions; -- not a counter in the row: a number that was rolled back must not come again
+
+-- The site caches a course's videos and rules. Every change gives the course a new map_version in the same transaction.
+create function number_map_change() returns trigger language plpgsql as $$
+begin
+    update catalog.courses set map_version = nextval('catalog.map_versions')
+     where course_id = case when tg_op = 'DELETE' then old.course_id else new.course_id end;
+    return null;
+end
+$$;
+create trigger number_change after insert or update or delete on lesson_media
+    for each row execute function number_map_change();
+create trigger number_change after insert or update or delete on access_rules
+    for each row execute function number_map_change();
+
+-- For readers that must not see the keys in v_courses.
+create view v_course_heads as
+    select course_id, title, state, default_subscription, map_version, contact from courses;
+
+create view v_access_ends as
+    select course_id, access_until from courses where access_until is not null;
+
+-- All readers of faults agree on which courses count (libs/faults). A paused course has no faults.
+create view v_open_faults as
+    select f.slice, f.kind, f.course_id, coalesce(nullif(c.title, ''), c.course_id::text, '') as course_title, f.user_id, f.since,
+           coalesce(f.n, 0) as n, coalesce(f.people, 0) as people, coalesce(f.detail, '') as detail,
+           coalesce(f.reasons, '[]') as reasons
+    from accounts.v_faults f left join courses c using (course_id)
+    where f.course_id is null or c.state = 'connected';
+
+create view v_lock_wishes as select course_id, locks_asked_at as asked_at from courses where locks_asked_at is not null;
+
+create view v_free_lesson_wishes as select course_id, lesson_id, asked_at from free_lessons;
+
+-- A video that the author has taken out of the lesson again leaves no row.
+create view v_uploads as
+    select show_id, upload_id, lesson_id, upload_url, state, boom_media from uploads u
+    where state <> 'done' or exists (select from lesson_media m where (m.course_id, m.boom_media) = (u.course_id, u.boom_media));

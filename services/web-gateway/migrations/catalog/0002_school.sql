@@ -1,0 +1,12 @@
+-- The school's name, logo and colour, for pages, emails and the Mini App.
+
+create table school (
+    is_it boolean primary key default true check (is_it), -- there is one
+    name text not null default '', -- empty: Coursegate
+    accent text not null default '' check (accent ~ '^(#[0-9a-f]{6})?$'),
+    mark_id uuid, -- another one for another picture; null: none
+    mark bytea, -- PNG, at most 100 KB
+    changed_at timestamptz not null default now()
+);
+
+create view v_school as select name from school;

@@ -1,0 +1,79 @@
+-- Authors' programs learn what happens in their courses from signed HTTP requests, which are repeated until they
+-- arrive.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+create table webhooks (
+    webhook_id uuid primary key,
+    user_id uuid, -- whose it is; nothing: the admin token's
+    url text not null,
+    types text[] not null,
+    course_id bigint, -- nothing: every course that its owner may change
+    state text not null default 'active',
+    off_because text,
+    failing_since timestamptz, -- no try has succeeded since
+    secret_box bytea not null, -- sealed
+    old_secret_box bytea, -- signs beside the new one for a while
+    old_secret_until timestamptz,
+    created_at timestamptz not null default now(),
+    with_contacts boolean not null default false,
+    of_member boolean not null default false, -- its owner was in a team for it when it was last saved
+    constraint webhooks_state_known check (state in ('active', 'paused', 'off')),
+    constraint webhooks_off_because_known check (off_because in ('gone', 'failing')),
+    constraint webhooks_off_for_a_reason check ((state = 'off') = (off_because is not null))
+);
+create index webhooks_by_user on webhooks (user_id);
+
+-- How far the event log has been turned into deliveries. Begins with what happens from now on.
+create table place_in_log (
+    is_the_one boolean primary key default true check (is_the_one),
+    xid xid8 not null,
+    seq bigint not null
+);
+insert into place_in_log (xid, seq) values (pg_snapshot_xmin(pg_current_snapshot()), 0);
+
+create table deliveries (
+    delivery_id bigint generated always as identity primary key, -- in the order of the event log
+    webhook_id uuid not null references webhooks on delete cascade,
+    event_id uuid not null,
+    type text not null,
+    course_id bigint, -- nothing: a test
+    about text not null, -- the student: his events go one after another
+    body text not null, -- as it is sent
+    state text not null default 'waiting',
+    due_at timestamptz, -- the next try; nothing: an earlier one of `about` waits, too
+    taken_until timestamptz, -- a gateway is at it
+    tries integer not null default 0,
+    first_tried_at timestamptz,
+    tried_at timestamptz,
+    status integer, -- of the last try: what was answered
+    answer text not null default '',
+    problem text not null default '',
+    took_ms integer,
+    created_at timestamptz not null default now(),
+    constraint webhook_deliveries_state_known check (state in ('waiting', 'delivered', 'given_up'))
+);
+create unique index webhook_deliveries_event_key on deliveries (webhook_id, event_id);
+create index webhook_deliveries_in_order on deliveries (webhook_id, delivery_id);
+create index webhook_deliveries_due on deliveries (webhook_id, due_at) where state = 'waiting';
+create index webhook_deliveries_of_student on deliveries (webhook_id, about, delivery_id) where state = 'waiting';
+create index webhook_deliveries_taken on deliveries (webhook_id) where taken_until is not null;
+create index webhook_deliveries_by_age on deliveries (created_at);
+
+create view v_personal_data as
+    select user_id, jsonb_build_object('url', url, 'types', types, 'course_id', course_id, 'state', state,
+        'created_at', created_at) as data, null::bigint[] as courses
+    from webhooks where user_id is not null;
+
+-- `course` null: of any course.
+create function is_member(person uuid, course bigint) returns boolean language sql stable as $$
+    select exists (select from accounts.v_team_members
+        where user_id = person and course_id = coalesce(course, course_id)) $$;
+
+-- Always one row. `teams` is as site::teams_named reads it.
+create function rights_of(person uuid)
+returns table (roles text[], courses bigint[], teams text[]) language sql stable as $$
+    select array(select distinct role from accounts.v_roles where user_id = person),
+        array(select course_id from accounts.v_roles where user_id = person and role = 'author'),
+        array(select course_id || ':' || one from accounts.v_team_members, unnest(rights) one where user_id = person) $$;
