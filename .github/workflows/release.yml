@@ -26,7 +26,7 @@ jobs:
           COURSEGATE_PACKAGES: dist
         run: |
           gh release download --pattern 'coursegate_*.deb' --output before.deb && export COURSEGATE_BEFORE=before.deb
-          tests/integration/long/package
+          /usr/bin/python3 -m pytest --capture=no --long packages tests/integration/test_package.py
       - name: Image
         run: |
           IMAGE=ghcr.io/${GITHUB_REPOSITORY,,} # registries know no capitals

@@ -1,31 +1,24 @@
-"""Every crash point: a daemon is killed at its N-th socket call, before or after it, for N = 1, 2, … until the run ends by
-itself; each time it is started again and the same invariants must hold.
+"""Every crash point: a daemon is killed at its N-th socket call, before or after it, for N = 1, 2, … until the run
+ends by itself; each time it is started again and the same invariants must hold.
 
-Counting starts when the daemon is up and the work begins (CRASHPOINT_ARM), so the points are those of one piece of work:
-a grant for boomstream-grant, a sweep page with a pass for stepik-sync, the events of one grant for web-gateway, a purchase and its
-refund for billing (long/crash_points_of_purchases). Who is started again after one point finishes what was left open, and is the one
-that dies at the next.
-"""
+Counting starts when the daemon is up and the work begins (CRASHPOINT_ARM), so the points are those of one piece of
+work: a grant for boomstream-grant, a sweep page with a pass for stepik-sync, the events of one grant for
+web-gateway, a purchase and its refund for billing (integration/test_crash_points_of_purchases.py). Who is started again after one
+point finishes what was left open, and is the one that dies at the next. """
 import concurrent.futures
 import itertools
-import re
 import signal
-import subprocess
 import time
 
+from support.programs import program
 from support.world import Failed, World, eventually, wait
 
-SHIM = "libcrashpoint.so"
 
-
-def preloaded(program, shim=None):
-    """`shim`, or that of crash points, behind the runtime of AddressSanitizer where the program has one: that insists on being the first."""
-    linked = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout
-    runtime = re.search(r"=> (\S*libasan\S*)", linked)
-    shim = shim or program.parent / SHIM
-    if not shim.exists():  # the loader would only warn, and a run without a single crash would pass
-        raise Failed(f"{shim} is missing: build with the tests")
-    return f"{runtime.group(1)}:{shim}" if runtime else str(shim)
+def crash_library():
+    library = program("libcrashpoint.so")
+    # The loader would only warn, and a run without a single crash would pass.
+    assert library.exists(), f"{library} is missing"
+    return str(library)
 
 
 class crash_run:
@@ -33,11 +26,13 @@ class crash_run:
 
     def __init__(self, when, name=""):
         self.when = when
+        self.cancelled = False
         self.world = World(f"crash_{when}{name}")
         self.passed = 0  # lessons, or whatever the work is
 
     def run(self, shares):
-        """`shares` are (daemon, first, stride): every stride-th point from `first`. Returns how many each daemon had."""
+        """`shares` are (daemon, first, stride): every stride-th point from `first`. Returns how many each daemon
+        had."""
         with self.world as world:
             world.start_all()
             lessons = [l for l, steps in world.connect_course() if steps > 0][:40]
@@ -49,11 +44,12 @@ class crash_run:
         return tried
 
     def points(self, daemon, first, stride):
-        """Nothing of the work may be left open before the next point: a call in flight takes 12 s to be read back, a dead
-        leader's lease 10 s to run out."""
+        """Nothing of the work may be left open before the next point: a call in flight takes 12 s to be read back, a
+        dead leader's lease 10 s to run out."""
         world = self.world
         world.stop(daemon)
         for tried in itertools.count():
+            assert not self.cancelled
             at = first + tried * stride
             process, arm = self.start(daemon, at)
             if tried:
@@ -81,7 +77,7 @@ class crash_run:
         arm.unlink(missing_ok=True)
         self.world.start(
             daemon,
-            LD_PRELOAD=preloaded(self.world.program(daemon)),
+            LD_PRELOAD=crash_library(),
             CRASHPOINT_AT=str(at),
             CRASHPOINT_WHEN=self.when,
             CRASHPOINT_ARM=str(arm),
@@ -110,17 +106,21 @@ class crash_run:
 
 
 def print_points(when, *shares, run=crash_run):
-    """Each of `shares` is a daemon, its first point, and one in how many. They are spread over six worlds side by side: half of
-    the time is waiting. Returns how many points there were."""
+    """Each of `shares` is a daemon, its first point, and one in how many. They are spread over six worlds side by
+    side: half of the time is waiting. Returns how many points there were."""
     began, worlds = time.monotonic(), 6
 
+    runs = [run(when, f"_{n}") for n in range(worlds)]
+
     def part(n):
-        return run(when, f"_{n}").run(
-            [(daemon, first + stride * n, stride * worlds) for daemon, first, stride in shares]
-        )
+        return runs[n].run([(daemon, first + stride * n, stride * worlds) for daemon, first, stride in shares])
 
     with concurrent.futures.ThreadPoolExecutor(worlds) as pool:
-        tried = [sum(of_all) for of_all in zip(*pool.map(part, range(worlds)))]
+        try:
+            tried = [sum(of_all) for of_all in zip(*pool.map(part, range(worlds)))]
+        finally:  # after a failure or a timeout, the pool would otherwise wait for all remaining points
+            for each in runs:
+                each.cancelled = True
     for (daemon, first, stride), points in zip(shares, tried):
         which = "all there are" if stride == 1 else f"one in {stride} from {first}"
         print(f"{daemon}: {points} crash points, {which} ({when} the call)", flush=True)

@@ -4,6 +4,7 @@ import concurrent.futures
 import http.client
 import random
 import re
+import time
 import uuid
 
 from support.world import COURSE, TOKEN, Failed, call, eventually, wait
@@ -100,7 +101,9 @@ class Market:
                     pass
 
     def until_paid(self, order):
+        deadline = time.monotonic() + 900
         while self.world.sql("select state from billing.orders where order_id = %s", order)[0][0] == "open":
+            assert time.monotonic() < deadline, f"order {order} was never paid"
             self.bank()
             wait(0.05)
 

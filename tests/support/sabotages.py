@@ -1,4 +1,4 @@
-"""What breaks on a game day (long/game_day): TABLE, and how it reaches a World."""
+"""What breaks on a game day (integration/test_game_day.py): TABLE, and how it reaches a World."""
 import contextlib
 import http.server
 import json
@@ -12,9 +12,8 @@ import threading
 import urllib.parse
 
 import psycopg2
-from support.crash import preloaded
 from support.world import BOT_TOKEN, DAEMONS, ROOT, eventually, servers, services, tell_broker, wait
-from game_day import EVERYWHERE, Sabotage, to_passes  # world knows where it is
+from game_day import EVERYWHERE, Sabotage, to_passes
 
 HOUR = 3600
 
@@ -77,14 +76,13 @@ class Machine:
 
     def __init__(self, folder, name="machine"):
         self.library, self.state = folder / f"{name}.so", folder / name
-        subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", self.library, ROOT / "tests/sabotage.c"], check=True)
+        subprocess.run(
+            ["cc", "-shared", "-fPIC", "-O1", "-o", self.library, ROOT / "tests/sabotage.c"], check=True, timeout=120
+        )
         self.state.write_bytes(bytes(16))
 
-    def environment(self, program=None):
-        return {
-            "LD_PRELOAD": preloaded(program, self.library) if program else str(self.library),
-            "SABOTAGE": str(self.state),
-        }
+    def environment(self):
+        return {"LD_PRELOAD": str(self.library), "SABOTAGE": str(self.state)}
 
     def put(self, seconds_ahead=0, disk_is_full=False):
         with open(self.state, "r+b") as file:
@@ -107,7 +105,7 @@ class System:
             if name in services.daemons()
         }
         self.settings = {
-            **machine.environment(world.program("coursegate-ctl")),
+            **machine.environment(),
             **ports,
             "APP_URL": world.gateway_url,
             "TELEGRAM_BOT_TOKEN": BOT_TOKEN,
@@ -137,7 +135,8 @@ class System:
 
     def end(self):
         self.is_over.set()
-        self.students.join()
+        self.students.join(120)
+        assert not self.students.is_alive(), "the students have not stopped"
 
     # ---- lights
     def is_red(self, one):

@@ -40,7 +40,8 @@ class Viewer:
         """(status, body) of index.m3u8, N.ts, batch/N or recording/FILE. The status is 0 if the connection breaks."""
         began = time.monotonic()
         try:
-            status, body = await self._exchange(file)
+            async with asyncio.timeout(120):
+                status, body = await self._exchange(file)
         except (OSError, asyncio.IncompleteReadError):
             self.close()
             status, body = 0, b""

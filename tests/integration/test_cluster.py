@@ -1,0 +1,204 @@
+"""500 passes and 100 purchases on deploy/cluster's three machines, while the machine of the primary and of each
+replica loses its power, the network between primary and replica is cut, and the leader of the sweep freezes.
+Whatever it is, a lesson that is passed then opens within 30 s by itself, and in the end nothing is lost and nothing
+was done twice.
+
+CLUSTER_FAULTS selects some of "power cable sweep". """
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import shlex
+import shutil
+import signal
+import subprocess
+import time
+
+import psycopg2
+import pytest
+
+from support.background import in_background
+from support.faults import flow, prepare
+from support.purchases import AWAY, Market
+from support.world import ROOT, World, call, eventually, free_port, servers, wait
+
+pytestmark = [pytest.mark.long("operations"), pytest.mark.optimised, pytest.mark.timeout(30 * 60)]
+
+PASSES, BUYERS, PRODUCTS, SECONDS, LIMIT = 500, 10, 10, 240, 30
+# nine servers on one disk would wait for each other
+FOLDER = pathlib.Path(f"/dev/shm/coursegate-cluster-{os.getpid()}")
+
+
+def ask(*words):
+    """What deploy/cluster/servers says."""
+    return subprocess.run(
+        [os.environ["TEST_SERVERS"], words[0], FOLDER, *map(str, words[1:])],
+        check=True,
+        timeout=60,
+        capture_output=True,
+        text=True,
+    ).stdout.strip()
+
+
+def lead_etcd_from(machine):
+    """Makes that machine's member the leader of etcd. The loss of such a machine is the worst case: Patroni waits
+    for an election first."""
+
+    def etcd(number, verb, body):
+        network = (FOLDER / "network").read_text().strip()
+        return call(f"http://{network}.{number}:2379", "POST", f"/v3/maintenance/{verb}", body)[1]
+
+    def leads():
+        status = etcd(machine, "status", {})
+        member = status["header"]["member_id"]
+        if status.get("leader") == member:
+            return True
+        for other in (1, 2, 3):  # only the leader obeys
+            etcd(other, "transfer-leadership", {"targetID": member})
+        return False
+
+    eventually(60, f"machine {machine} leads etcd", leads, every=1)
+
+
+class Storm:
+    """Breaks one thing after the other. `spare` are lessons that nobody else passes."""
+
+    def __init__(self, world, spare):
+        self.world, self.spare, self.slowest = world, spare, 0
+
+    def rows(self, query, *values):
+        with contextlib.closing(
+            psycopg2.connect(self.world.database_url(), connect_timeout=3)
+        ) as database, database.cursor() as cursor:
+            cursor.execute(query, values)
+            return cursor.fetchall()
+
+    def is_open(self, student, lesson):
+        return self.rows(
+            "select from access.v_grants join accounts.v_users u using (user_id) where u.stepik_user_id = %s"
+            " and lesson_id = %s"
+            " and state = 'confirmed'",
+            student,
+            lesson,
+        )
+
+    def fault(self, what, make, repair):
+        make()
+        began = time.monotonic()
+        passed = self.spare.pop()
+        self.world.pass_lesson(*passed)
+        eventually(LIMIT, f"a lesson that is passed after {what} is open", lambda: self.is_open(*passed))
+        took = time.monotonic() - began
+        self.slowest = max(self.slowest, took)
+        print(f"{what}: works again after {took:.0f} s", flush=True)
+        repair()
+        servers("wait")
+
+    def replica(self, sync_state):
+        """The number of its machine."""
+        return self.rows("select application_name from pg_stat_replication where sync_state = %s", sync_state)[0][0][-1]
+
+    def power_off(self, role, machine):
+        def power_on():
+            # The brokers need longest to miss a machine. One that is back sooner would spare Patroni the election.
+            eventually(
+                60, "the brokers miss one of them", lambda: ask("eval", "length(nodes(visible)).") == "{ok, 1}", every=1
+            )
+            ask("power-on", machine)
+
+        lead_etcd_from(machine)
+        self.fault(f"the machine of {role} has lost its power", lambda: ask("power-off", machine), power_on)
+
+    def power(self):
+        self.power_off("the primary", ask("primary"))
+        started = self.rows("select pg_postmaster_start_time()")
+        self.power_off("the synchronous replica", self.replica("sync"))
+        self.power_off("the other replica", self.replica("async"))
+        assert (
+            self.rows("select pg_postmaster_start_time()") == started
+        ), "the primary stepped down when a replica's machine was lost"
+
+    def cable(self):
+        pair = ask("primary"), self.replica("sync")
+        self.fault(
+            f"machines {pair[0]} and {pair[1]} hear no more of each other",
+            lambda: ask("cut", *pair),
+            lambda: ask("mend", *pair),
+        )
+
+    def sweep(self):
+        leader = int(self.rows("select holder from learning.leases where name = 'schedule'")[0][0].split(":")[1])
+        self.fault(
+            "the leader of the sweep freezes",
+            lambda: os.kill(leader, signal.SIGSTOP),
+            lambda: os.kill(leader, signal.SIGCONT),
+        )
+
+
+def shop(market):
+    """Evenly over the storm. Pages that are away are asked for again by the buyers themselves."""
+    began = time.monotonic()
+    wishes = [(buyer, product) for product in market.products for buyer in market.buyers]
+    for number, (buyer, product) in enumerate(wishes):
+        wait(max(0, began + SECONDS * number / len(wishes) - time.monotonic()))
+        market.order(buyer, product)
+        with contextlib.suppress(*AWAY, psycopg2.Error):  # the bank comes again
+            market.bank()
+
+
+def play(world):
+    world.gateway_url = f"http://127.0.0.1:{free_port()}"
+    world.start_all(web_gateway={"APP_URL": world.gateway_url})
+    world.start("billing")
+    for daemon in ("stepik-sync", "boomstream-grant"):
+        world.start(daemon, f"{daemon}-2")
+    pairs = prepare(world, PASSES)
+    market = Market(world, BUYERS, PRODUCTS)
+    storm = Storm(world, pairs[-10:])
+    passing = flow(world, pairs[:-10], SECONDS)
+    buying = in_background(shop, market)
+    try:
+        for part in os.environ.get("CLUSTER_FAULTS", "power cable sweep").split():
+            getattr(storm, part)()
+    finally:
+        passing.join(SECONDS + 300)
+        concurrent.futures.wait([buying], SECONDS + 300)
+    assert not passing.is_alive(), "the students have not finished"
+    buying.result(0)
+    for student, lesson in storm.spare:
+        world.pass_lesson(student, lesson)
+
+    def paid():
+        market.bank()
+        return market.all_paid()
+
+    eventually(120, f"{len(market.orders)} orders are paid", paid, every=1)
+    market.assert_settled()
+    world.assert_settled(expected=PASSES, subscriptions=PASSES, pairs=pairs)
+    print(
+        f"{PASSES} passes, {len(market.orders)} purchases, nothing lost, nothing twice;"
+        f" worked again after {storm.slowest:.0f} s at most"
+    )
+
+
+@pytest.fixture
+def cluster(monkeypatch):
+    """Replaces the test servers by three machines."""
+    if os.geteuid() != 0:
+        pytest.skip("machines with their own networks need root")
+    subprocess.run([ROOT / "deploy/local/install", "run", "cluster"], check=True, timeout=900)
+    script = ROOT / "deploy/cluster/servers"
+    try:
+        subprocess.run([script, "up", FOLDER], check=True, timeout=600)
+        for word in shlex.split((FOLDER / "env").read_text()):
+            if "=" in word:
+                monkeypatch.setenv(*word.split("=", 1))
+        yield
+    finally:
+        subprocess.run([script, "down", FOLDER], check=True, timeout=300)
+        shutil.rmtree(FOLDER)
+
+
+def test_work_resumes_after_each_failure(cluster):
+    with World("long_cluster") as world:
+        play(world)

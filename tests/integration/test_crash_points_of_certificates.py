@@ -1,0 +1,61 @@
+"""Every crash point from a student's last pass to the certificate: rewards dies before and after each socket call.
+Each student ends with one certificate in one version, one event and one notice. CRASH_STRIDE=10 takes every
+tenth."""
+import os
+
+import pytest
+
+from support.certificates import Graduation, expect
+from support.crash import crash_run, print_points
+from support.school import School
+from support.world import eventually
+
+pytestmark = [pytest.mark.long("crash-tasks"), pytest.mark.timeout(20 * 60)]
+
+
+class certificate_run(crash_run):
+    def run(self, shares):
+        with self.world as world:
+            self.graduation = Graduation(School(world, daemons=("rewards",)))
+            tried = [self.points(*share) for share in shares]
+            eventually(300, "the last certificate is told", self.settled)
+            expect(
+                world.sql("select count(*), count(distinct certificate_id) from rewards.issues")[0],
+                (self.passed,) * 2,
+                "versions",
+            )
+            expect(
+                (self.graduation.told("certificate_issued")[0], self.notices()),
+                (self.passed,) * 2,
+                "events and notices",
+            )
+            world.assert_nothing_parked()
+        return tried
+
+    def start(self, daemon, at):
+        # Time passes: the claim of a dead relay on its rows runs out.
+        self.world.sql("update rewards.outbox set claimed_until = now() where claimed_until is not null")
+        self.student = self.graduation.enrol(1)[0]
+        return super().start(daemon, at)
+
+    def begin_one(self):
+        self.graduation.pass_last(self.student)
+
+    def notices(self):
+        return self.world.sql(
+            "select count(*) from accounts.v_feed where event ->> 'type' = 'notice_wanted'"
+            " and event #>> '{data,fact}' like 'certificate/%%/ready'"
+        )[0][0]
+
+    def settled(self):
+        return (
+            self.graduation.told("certificate_issued")[1] == self.passed
+            and self.notices() >= self.passed
+            and not self.world.sql("select 1 from rewards.outbox union all select 1 from rewards.due")
+        )
+
+
+@pytest.mark.parametrize("when", ["before", "after"])
+def test_certificate_is_issued_once(when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("rewards", 1, stride), run=certificate_run) > 0

@@ -1,0 +1,52 @@
+"""Every crash point of one gift, before and after each socket call of rewards and of telegram-bot: the author's
+word, the intent, the call, the answer, the transaction. Where nothing was paid the author gives the gift again.
+CRASH_STRIDE=10 takes every tenth."""
+import contextlib
+import http.client
+import os
+
+import pytest
+
+from support.crash import crash_run, print_points
+from support.gifts import SETTINGS, Giving
+from support.world import Failed
+
+pytestmark = pytest.mark.timeout(75 * 60)
+
+
+class gift_run(crash_run):
+    def run(self, shares):
+        self.world.extra_env = SETTINGS
+        with self.world as world:
+            self.giving = Giving(world)
+            tried = [self.points(*share) for share in shares]
+            self.giving.assert_paid_once()
+        return tried
+
+    def start(self, daemon, at):
+        """A call that the dead bot had begun counts as unpaid after 15 minutes without a transaction: that time has
+        passed."""
+        if daemon == "telegram-bot":
+            self.world.sql(
+                "update telegram.gift_calls set asked_at = asked_at - interval '16 min' where state in ('asked',"
+                " 'unknown')"
+            )
+        return super().start(daemon, at)
+
+    def begin_one(self):
+        self.giving.add_finishers(1)
+
+    def settled(self):
+        """The author asks again until a purchase is under way; rewards may be away."""
+        if self.giving.count("rewards.purchases", "state in ('asked', 'unknown', 'done')") < self.passed:
+            with contextlib.suppress(Failed, OSError, http.client.HTTPException):
+                self.giving.give()
+        return self.giving.is_settled()
+
+
+@pytest.mark.parametrize(
+    "when", [pytest.param(when, marks=pytest.mark.long(f"crash-gifts-{when}")) for when in ("before", "after")]
+)
+def test_gift_is_paid_once(when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("telegram-bot", 1, stride), ("rewards", 1, stride), run=gift_run) > 0

@@ -1,0 +1,79 @@
+"""Every crash point of a post's life, before and after each socket call of publisher and of telegram-bot: a post
+goes out, and the price in the post before it changes. Each post stands in the channel once, with the new price.
+CRASH_STRIDE=10 takes every tenth."""
+import os
+
+import pytest
+
+from support.box_office import seller
+from support.channels import connect_channel, posts_in, set_limits, stranger
+from support.crash import crash_run, print_points
+from support.placements import count_faults, plan, put_product
+from support.publisher import posting_school
+from support.world import eventually
+
+pytestmark = pytest.mark.timeout(75 * 60)
+
+
+class post_run(crash_run):
+    product = dying = None
+
+    def run(self, shares):
+        self.world.extra_env = {"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "0", "TELEGRAM_GROUP_MESSAGES_PER_MINUTE": "0"}
+        with self.world as world:
+            self.school = school = posting_school(world)
+            set_limits(school, 0, 0)
+            seller(school)
+            owner = stranger(school)
+            owner.send("/start")
+            self.chat, self.channel = connect_channel(school, owner)
+            self.begin_one()  # a channel's first post can't be searched for
+            eventually(300, "the first post is out", self.settled)
+            tried = [self.points(*share) for share in shares]
+            eventually(300, "the last post is out", self.settled)
+            old = [
+                message for message in posts_in(school, self.chat)[:-1] if "700" not in message["text"].split("http")[0]
+            ]
+            assert count_faults(school, [self.chat]) == (0, 0), "missed and duplicated posts"
+            assert not old, "posts with the old price"
+            world.assert_nothing_parked()
+        return tried
+
+    def start(self, daemon, at):
+        # Time passes: what the dead daemon has claimed is free again.
+        self.world.sql(
+            f"update {'posts' if daemon == 'publisher' else 'telegram'}.outbox set claimed_until = now()"
+            " where claimed_until is not null"
+        )
+        if daemon == "telegram-bot":
+            self.world.sql(
+                "update telegram.channel_posts set due_at = now() + interval '1 second' where method is not null"
+            )
+        self.dying = daemon
+        return super().start(daemon, at)
+
+    def begin_one(self):
+        # Each followed product makes the comparison of facts rarer, and each second of waiting adds idle calls to
+        # the points.
+        self.world.sql("update posts.placements set follows_until = null where last_facts #>> '{prices,RUB}' = '70000'")
+        if self.product:
+            put_product(self.school, self.product, "700")
+        self.product = put_product(self.school)
+        self.post = plan(self.school, self.product, [self.channel])
+        if self.dying == "telegram-bot":
+            self.world.kill_and_restart("publisher")  # its first tick comes at once
+
+    def settled(self):
+        return not self.world.sql(
+            "select 1 from posts.placements where state <> 'sent' or is_awaited"
+            " or post_id <> %s and last_facts #>> '{prices,RUB}' <> '70000'",
+            self.post,
+        )
+
+
+@pytest.mark.parametrize(
+    "when", [pytest.param(when, marks=pytest.mark.long(f"crash-posts-{when}")) for when in ("before", "after")]
+)
+def test_post_is_published_once_and_edited(when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("telegram-bot", 1, stride), ("publisher", 1, stride), run=post_run) > 0

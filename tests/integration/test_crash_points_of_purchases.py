@@ -1,0 +1,66 @@
+"""Every crash point of a purchase and its refund, before and after each socket call of billing: the buyer's form,
+the provider, its notice, the seller's refund, half here and half at the provider; at YooKassa, and at Stripe.
+CRASH_STRIDE=10 takes every tenth."""
+import os
+import threading
+
+import pytest
+
+from support.crash import crash_run, print_points
+from support.purchases import Market
+from support.world import free_port
+
+pytestmark = pytest.mark.timeout(75 * 60)
+
+
+class purchase_run(crash_run):
+    provider = "yookassa"
+
+    def run(self, shares):
+        with self.world as world:
+            world.gateway_url = f"http://127.0.0.1:{free_port()}"
+            world.start_all(web_gateway={"APP_URL": world.gateway_url})
+            world.start("billing")
+            world.connect_course()
+            self.market = Market(world, 20, 20, providers=(self.provider,))
+            self.work = iter([(buyer, product) for product in self.market.products for buyer in self.market.buyers])
+            tried = [self.points(*share) for share in shares]
+            self.market.assert_settled()
+        return tried
+
+    def start(self, daemon, at):
+        """Whoever died holds payments and refunds for 45 s more: that time has passed."""
+        for held in ("payments", "refunds"):
+            self.world.sql(f"update billing.{held} set look_at = now(), taken_until = null where look_at is not null")
+        self.world.sql("update billing.payments set reversals_at = now() where reversals_at is not null")
+        return super().start(daemon, at)
+
+    def begin_one(self):
+        """Buyer, bank and seller go on where billing is away, until it is back."""
+        threading.Thread(target=self.buy_and_return, args=next(self.work), daemon=True).start()
+
+    def buy_and_return(self, buyer, product):
+        order = self.market.order(buyer, product)
+        self.market.until_paid(order)
+        price = self.market.orders[order][1]
+        self.market.give_back(order, price, there=price // 2)
+
+    def settled(self):
+        return len(self.market.returned) == self.passed and self.market.all_returned()
+
+
+class stripe_run(purchase_run):
+    provider = "stripe"
+
+
+@pytest.mark.parametrize(
+    "run, when",
+    [
+        pytest.param(run, when, marks=pytest.mark.long(f"crash-{run.provider}-{when}"), id=f"{run.provider}-{when}")
+        for run in (purchase_run, stripe_run)
+        for when in ("before", "after")
+    ],
+)
+def test_order_is_paid_and_refunded_once(run, when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("billing", 1, stride), run=run) > 0

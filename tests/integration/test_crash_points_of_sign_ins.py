@@ -1,0 +1,95 @@
+"""Every crash point of signing in by e-mail: a stranger asks for the digits, gets the letter and types them;
+web-gateway dies before and after each socket call. The stranger only sends the same form again, and must end signed
+in, with one account. CRASH_STRIDE=10 takes every tenth."""
+import concurrent.futures
+import contextlib
+import email
+import email.policy
+import http.client
+import os
+import re
+
+import pytest
+from aiosmtpd.controller import Controller
+
+from support.crash import crash_run, print_points
+from support.world import Failed, eventually, free_port, wait
+from visitor import Visitor
+
+pytestmark = [pytest.mark.long("crash-sign-ins"), pytest.mark.timeout(35 * 60)]
+
+
+def until_answered(request):
+    """Reloads while the gateway is away. A refusal ends the test."""
+    for _ in range(3000):
+        try:
+            return request()
+        except (OSError, http.client.HTTPException):
+            wait(0.1)
+    raise Failed("the gateway did not come back")
+
+
+def hidden_fields(page):
+    return dict(re.findall(r'type="hidden" name="(csrf|id)" value="([^"]+)"', page))
+
+
+class sign_in_run(crash_run):
+    def run(self, shares):
+        self.digits, self.strangers, self.browsers = {}, [], concurrent.futures.ThreadPoolExecutor()
+        mail = Controller(self, hostname="127.0.0.1", port=free_port(), ready_timeout=30)
+        mail.start()
+        with contextlib.ExitStack() as cleanup, self.world as world:
+            cleanup.callback(mail.stop)
+            world.gateway_url = f"http://127.0.0.1:{free_port()}"
+            world.extra_env["web-gateway"] = {
+                "APP_URL": world.gateway_url,
+                "MAIL_FROM": "site@example.org",
+                "SMTP_URL": f"smtp://127.0.0.1:{mail.port}/site.example.org",
+            }
+            world.start_all()
+            tried = [self.points(*share) for share in shares]
+            eventually(300, "the last stranger is in", self.settled)
+            accounts = world.sql(
+                "select count(*), count(distinct email), count(email_proved_at), (select count(*)"
+                " from accounts.sessions)"
+                " from accounts.users where email like 'stranger%%'"
+            )
+            assert accounts == [
+                (self.passed,) * 4
+            ], f"{self.passed} strangers have accounts, addresses, proofs and sessions: {accounts}"
+        return tried
+
+    async def handle_DATA(self, _server, _session, envelope):
+        subject = email.message_from_bytes(envelope.content, policy=email.policy.default)["Subject"]
+        if digits := re.search(r"\d{8}", subject):
+            self.digits[envelope.rcpt_tos[0]] = digits[0]
+        return "250 OK"
+
+    def start(self, daemon, at):
+        # Time passes: the claim on a letter that was being sent runs out, and so does the limit of letters for this
+        # machine's address.
+        self.world.sql(
+            "update accounts.mail_queue set due_at = now() where state in ('waiting', 'sending');"
+            " delete from accounts.sign_in_failures"
+        )
+        return super().start(daemon, at)
+
+    def begin_one(self):
+        self.strangers.append(self.browsers.submit(self.sign_in, f"stranger{self.passed}@example.org"))
+
+    def sign_in(self, address):
+        browser = Visitor(self.world.gateway_url)
+        form = hidden_fields(until_answered(lambda: browser.get("/login")))
+        form = hidden_fields(until_answered(lambda: browser.get("/login/email", {**form, "email": address})))
+        digits = eventually(300, f"a letter to {address}", lambda: self.digits.get(address))
+        until_answered(lambda: browser.get("/login/email/code", {**form, "code": digits}))
+        assert address in until_answered(lambda: browser.get("/profile")), f"{address} is locked out"
+
+    def settled(self):
+        return all(one.done() and one.result() is None for one in self.strangers)  # result() raises what has failed
+
+
+@pytest.mark.parametrize("when", ["before", "after"])
+def test_sign_in_creates_one_account_and_one_session(when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("web-gateway", 1, stride), run=sign_in_run) > 0

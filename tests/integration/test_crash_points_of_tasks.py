@@ -1,0 +1,59 @@
+"""Every crash point of a unit: the buyer uses it, a worker leases the task and reports the result; fulfilment dies
+before and after each socket call. CRASH_STRIDE=10 takes every tenth."""
+import os
+import threading
+import time
+import uuid
+
+import pytest
+
+from support.crash import crash_run, print_points
+from support.work import Workshop
+
+pytestmark = [pytest.mark.long("crash-tasks"), pytest.mark.timeout(20 * 60)]
+
+
+class task_run(crash_run):
+    def run(self, shares):
+        with self.world as world:
+            self.shop = Workshop(world, units=1000)
+            self.buyer, self.worker = self.shop.buyer("buyer@example.org"), self.shop.worker("worker")
+            self.results = {}
+            tried = [self.points(*share) for share in shares]
+            self.shop.assert_settled(self.results)
+        return tried
+
+    def begin_one(self):
+        """Buyer and worker go on where the daemon is away, until it is back."""
+        threading.Thread(target=self.use_and_do, daemon=True).start()
+
+    def use_and_do(self):
+        shop, wish = self.shop, {
+            "task_id": str(uuid.uuid4()),
+            "package_id": self.shop.package,
+            "words": "Please look at it.",
+        }
+        shop.ask(self.buyer, "POST", "/v1/me/units", wish)
+        deadline = time.monotonic() + 900
+        while wish["task_id"] not in self.results:
+            assert time.monotonic() < deadline, "the task was never completed"
+            for task in shop.ask(self.worker, "POST", "/v1/tasks/lease", {"wait": 2})[1]["tasks"]:
+                result = str(uuid.uuid4())
+                status, _ = shop.ask(
+                    self.worker,
+                    "POST",
+                    f"/v1/tasks/{task['task_id']}/complete",
+                    {"token": task["token"], "result": result},
+                    expect=(200, 409),
+                )
+                if status == 200:
+                    self.results[task["task_id"]] = result
+
+    def settled(self):
+        return len(self.results) == self.passed and self.world.sql("select count(*) from fulfilment.outbox")[0][0] == 0
+
+
+@pytest.mark.parametrize("when", ["before", "after"])
+def test_task_is_completed_once(when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("fulfilment", 1, stride), run=task_run) > 0

@@ -1,0 +1,107 @@
+"""10,000 dead letters, of which 2,000 were handled all the same: all are back within 60 s, and the database has each
+effect once. Then 10,000 more, and the daemon that reads them is killed while they go back."""
+import json
+import time
+
+import pytest
+
+from support.background import in_background
+from support.world import World, eventually, tell_broker, wait
+
+pytestmark = [pytest.mark.long("faults"), pytest.mark.optimised, pytest.mark.timeout(15 * 60)]
+
+QUEUE, COUNT, HANDLED, LIMIT = "web-gateway.audit", 10_000, 2_000, 60
+HEADERS = {
+    "x-reason": "attempts ran out (8): the disk was full",
+    "x-last-error": "the disk was full",
+    "x-attempts": "8",
+    "x-handler": "web_gateway.on_audit_noted",
+    "x-first-failed-at": "2026-01-02T03:04:05.000000Z",
+}
+
+
+def put(world, queue, first, last):
+    """Each notes one thing in the audit log: two rows of one would be a double effect."""
+    event = json.dumps(
+        {
+            "specversion": "1.0",
+            "id": "00000000-0000-7000-8000-0000@N@",
+            "source": "/guest-list",
+            "type": "audit_noted",
+            "time": "2026-01-02T03:04:05Z",
+            "dataschema": "urn:coursegate:event:audit_noted:v1",
+            "datacontenttype": "application/json",
+            "data": {"who": "test", "what": "guest.note", "target": "test/@N@", "done_at": "2026-01-02T03:04:05Z"},
+        }
+    ).replace('"', '\\"')
+    headers = ", ".join(f'{{<<"{name}">>, longstr, <<"{value}">>}}' for name, value in HEADERS.items())
+    tell_broker(
+        'X = rabbit_misc:r(<<"/">>, exchange, <<>>), lists:foreach(fun(I) -> N ='
+        ' iolist_to_binary(io_lib:format("~8..0B", [I])), '
+        f'rabbit_basic:publish(X, <<"{world.prefix}.{queue}">>,'
+        f' [{{message_id, <<"00000000-0000-7000-8000-0000", N/binary>>}}, '
+        f'{{type, <<"audit_noted">>}}, {{headers, [{headers}]}}], binary:replace(<<"{event}">>, <<"@N@">>, N,'
+        " [global])) end, "
+        f"lists:seq({first}, {last}))."
+    )
+
+
+def notes(world):
+    rows, different = world.sql(
+        "select count(*), count(distinct target) from accounts.audit_log where what = 'guest.note'"
+    )[0]
+    assert rows == different, f"{rows - different} things are noted twice"
+    return rows
+
+
+def parked(world):
+    return sum(q["parked"] for q in world.gateway("GET", "/v1/parked-messages")["queues"])
+
+
+def test_redrive_applies_each_message_once():
+    with World("long_dead_letters") as world:
+        world.start("web-gateway")
+        put(world, QUEUE, 1, HANDLED)
+        eventually(60, "the first are handled", lambda: notes(world) == HANDLED)
+        put(world, f"{QUEUE}.dead", 1, COUNT)
+        eventually(60, "the others are put aside", lambda: parked(world) == COUNT)
+
+        began = time.monotonic()
+        plan = json.loads(world.ctl("dead", "redrive", QUEUE, "--json").stdout)
+        looked = time.monotonic() - began
+        assert (plan["found"], plan["done_already"]) == (
+            COUNT,
+            HANDLED,
+        ), f"the preview says {plan['found']}, {plan['done_already']} done already"
+        began = time.monotonic()
+        result = json.loads(
+            world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "there is room again", "--json").stdout
+        )
+        took = time.monotonic() - began
+        fates = {name: result[name] for name in ("done", "done_before", "failed_again", "on_the_way")}
+        assert fates == {
+            "done": COUNT - HANDLED,
+            "done_before": HANDLED,
+            "failed_again": 0,
+            "on_the_way": 0,
+        }, f"after {took:.0f} s: {fates}"
+        assert notes(world) == COUNT, f"{notes(world)} effects of {COUNT}"
+        assert took < LIMIT, f"it took {took:.0f} s"
+        print(
+            f"{COUNT} dead letters: looked through in {looked:.1f} s, back in {took:.1f} s, each effect once",
+            flush=True,
+        )
+
+        put(world, f"{QUEUE}.dead", COUNT + 1, 2 * COUNT)
+        eventually(60, "more are put aside", lambda: parked(world) == COUNT)
+        for _ in range(3):
+            redrive = in_background(
+                lambda: world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "again", check=False)
+            )
+            wait(3)
+            world.kill_and_restart("web-gateway")
+            redrive.result(600)
+        world.ctl("dead", "redrive", QUEUE, "--yes", "--reason", "the rest", check=False)
+        eventually(120, "all are handled", lambda: notes(world) == 2 * COUNT)
+        eventually(60, "none is left", lambda: parked(world) == 0)
+        print(f"{COUNT} more, their reader killed {world.kills} times meanwhile: each effect once")

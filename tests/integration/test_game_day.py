@@ -1,0 +1,134 @@
+"""A game day with all daemons: whatever sabotages.py has breaks in turn, while students pass lessons and errands.py
+has work for the shop, the box office and the channels. Each time the right light turns red in time, and all heals by
+itself: nothing is lost, nothing is done twice. The table that it prints stands in docs/game-day.md, and --docs puts
+it there. SABOTAGES selects by name, with commas between the parts of names."""
+import os
+import pathlib
+import re
+import subprocess
+import textwrap
+import time
+
+import psycopg2
+import pytest
+
+from game_day import PATIENCE, play
+from support.errands import Errands
+from support.sabotages import TABLE, Line, Machine, System, note_backups
+from support.school import School
+from support.watched import prometheus
+from support.world import DAEMONS, ROOT, Failed, World, eventually, servers, services
+
+pytestmark = [pytest.mark.long("game-day"), pytest.mark.optimised, pytest.mark.timeout(75 * 60)]
+
+DOCUMENT = ROOT / "docs/game-day.md"
+CANARY = "canary@example.org"
+COLUMNS = "| what happens | light | red after | `coursegate-ctl doctor` says | all well again after |\n| --- | --- | --- | --- | --- |"
+
+
+def seconds(number):
+    return "at once" if number < 1 else f"{number:.0f} s"
+
+
+def row(one, at, errands):
+    """One line of the table. Takes as long as the sabotage does."""
+
+    def break_amid_errands(_):
+        errands.prepare()
+        one.do(at)
+        errands.start()
+
+    def are_errands_done():
+        if undone := errands.undone():
+            raise OSError(", ".join(undone))
+        return True
+
+    steps = play(one._replace(do=break_amid_errands), at)
+    red = next(steps)
+    found = at.doctor() if one.page else {}
+    said = found.get(one.page.lower()) or "; ".join(found.values()) or "–"
+    said = textwrap.shorten(said.replace(at.prefix, "coursegate"), 140, placeholder=" …")
+    light = f"[{one.page}](runbook.md#{one.page.lower()})" if one.page else "none: nobody notices"
+    healed, healed_at = next(steps), time.monotonic()
+    for daemon in services.daemons():
+        at.world.wait_ready(daemon, PATIENCE)
+    eventually(PATIENCE, "the errands are done", are_errands_done)
+    return f"| {one.name} | {light} | {seconds(red) if one.page else '–'} | {said} | {seconds(healed + time.monotonic() - healed_at)} |"
+
+
+def play_all(words):
+    chosen = [one for one in TABLE if any(word in one.name for word in words)]
+    assert chosen, f"no sabotage matches {words}"
+    with World("game_day") as world:
+        machine = Machine(world.log_dir)
+        lines = {
+            kind: Line(world.place(kind, daemon))
+            for kind, daemon in (("database", "boomstream-grant"), ("broker", "stepik-sync"))
+        }
+        world.start("sandbox")
+        for daemon in dict.fromkeys((*DAEMONS, *services.daemons())):
+            own = {
+                "stepik-sync": {"AMQP_URL": lines["broker"].url},
+                "boomstream-grant": {"DATABASE_URL": lines["database"].url},
+                "web-gateway": {"CANARY_STUDENT": CANARY},
+                "monitor": {"CANARY_STUDENT": CANARY, "CANARY_SECONDS": "2", "CANARY_VIDEO_SECONDS": "1"},
+            }.get(daemon, {})
+            world.start(daemon, **machine.environment(), **own)
+        lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]
+        world.attach(lessons)
+        students = world.enrol(80)
+        world.gateway(
+            "POST",
+            "/v1/users",
+            {
+                "email": CANARY,
+                "stepik_user_id": world.control("POST", "/students", {"list": [{"email": CANARY}]})["students"][0][
+                    "user"
+                ],
+            },
+        )
+        errands = Errands(School.around(world))
+        note_backups(world, "0")
+        daemons = {name: port for name, port in world.admin_ports.items() if name != "sandbox"}
+        with prometheus(pathlib.Path(os.environ["TEST_SERVERS_DIR"]), daemons, world.gateway_url, world.log_dir) as ask:
+            at = System(
+                world,
+                machine,
+                lines,
+                ask,
+                [(student, lesson) for lesson in lessons for student, _ in students],
+                pace=0.5,
+            )
+            began, table, faults = time.monotonic(), [], []
+            try:
+                world.sql("alter system set max_connections = 100")  # so that they are soon used up
+                at.servers("restart-database")  # on a disk that may be full
+                for one in chosen:
+                    try:
+                        table.append(row(one, at, errands))
+                        print(table[-1], flush=True)
+                    # the others are worth knowing, too
+                    except (Failed, OSError, subprocess.SubprocessError, psycopg2.Error) as why:
+                        faults.append(f"{one.name}: {why}")
+                        print(faults[-1], flush=True)
+            finally:
+                at.end()
+                world.sql("alter system reset max_connections")
+                servers("restart-database")
+            world.assert_settled(len(at.done), len(at.done), pairs=at.done, canary=CANARY)
+            assert not faults, "\n".join(faults)
+        print(
+            f"{len(chosen)} sabotages in {time.monotonic() - began:.0f} s, {len(at.done)} lessons passed meanwhile:"
+            " each has its video, once; "
+            f"{len(errands.ticket_orders)} tickets, posts and members each"
+        )
+    return table
+
+
+def test_each_failure_alerts_and_recovers(docs):
+    table = play_all(os.environ.get("SABOTAGES", "").split(","))
+    if docs:
+        text = re.sub(
+            r"the run of \d{4}-\d\d-\d\d", time.strftime("the run of %F"), DOCUMENT.read_text(encoding="utf-8")
+        )
+        DOCUMENT.write_text("\n".join([text[: text.index(COLUMNS)] + COLUMNS, *table]) + "\n", encoding="utf-8")

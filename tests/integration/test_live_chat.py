@@ -1,0 +1,185 @@
+"""2,000 scripted viewers follow a chat with 4 messages a second through the real edge: first with one stage, then
+with two, which are killed in turn. Every viewer gets every message once and in order, and the sums of reactions
+equal the taps. In the calm round 95 % of the messages arrive within 1.2 s; in both rounds the daemons get at most 5
+questions a second. A tenth of the viewers needs 600 ms for a request, which is longer than a batch: their limit is 3
+s, so they don't fall behind batch by batch. VIEWERS and ROUND_SECONDS set another size. A build with sanitizers
+prints the times and does not judge them."""
+import asyncio
+import concurrent.futures
+import functools
+import gc
+import json
+import os
+import random
+import re
+import resource
+import signal
+import time
+import uuid
+
+import pytest
+
+from support import chat
+from support.programs import is_sanitized
+from support.stage import add_live_show, go_live, live_school
+from support.viewers import crowd
+from support.world import Failed, World, call, eventually, free_port, wait
+
+pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(15 * 60)]
+
+VIEWERS, SECONDS = int(os.environ.get("VIEWERS", 2000)), int(os.environ.get("ROUND_SECONDS", 20))
+WRITERS = 16  # each stays below a viewer's limits
+parsed = functools.cache(json.loads)  # one thread plays all viewers, and its own work counts as delay
+
+
+class Follower:
+    def __init__(self, viewer, delay):
+        self.viewer, self.delay, self.next, self.sums = viewer, delay, 0, None
+        self.got = []  # (number, text, when)
+
+    async def follow(self):
+        while True:
+            status, body = await self.viewer.get(f"batch/{self.next}")
+            if status != 200:
+                await asyncio.sleep(0.5 + random.random() / 2)
+                continue
+            batch, now = parsed(body), time.monotonic()
+            self.got += [(m["number"], m["text"], now) for m in batch["messages"]]
+            self.next, self.sums = batch["n"] + 1, batch["reactions"]
+            if self.delay:
+                await asyncio.sleep(self.delay)
+
+
+def until_done(work, *words, **fields):
+    """Sends a form again under the same key while stage is away, as the page does."""
+    once = str(uuid.uuid4())
+    for _ in range(240):
+        try:
+            if "error" not in work(*words, once=once, **fields):
+                return
+        except ConnectionError:
+            pass
+        wait(0.5)
+    raise Failed("a form was never taken")
+
+
+class Run:
+    def __init__(self, school, show, writers, viewers):
+        self.school, self.world, self.show, self.writers, self.viewers = school, school.world, show, writers, viewers
+        self.sent, self.taps, self.instances, self.questions_of_killed = {}, 0, ["stage"], 0
+        self.threads = concurrent.futures.ThreadPoolExecutor(WRITERS + 1)
+
+    def questions(self, instance):
+        text = call(f"http://127.0.0.1:{self.world.admin_ports[instance]}", "GET", "/metrics")[1]
+        return sum(
+            float(count)
+            for count in re.findall(r"^coursegate_http_requests_seconds_count\{.*/batches/.*\} (\S+)$", text, re.M)
+        )
+
+    def all_questions(self):
+        return self.questions_of_killed + sum(map(self.questions, self.instances))
+
+    def add_instance(self):
+        """As after `--scale`: the edge finds a second address for stage, and reloads."""
+        port = free_port()
+        self.world.start("stage", "stage-2", **{**self.school.media.for_stage, "GATE_PORT": str(port), "MEDIA_DIR": ""})
+        self.instances.append("stage-2")
+        upstreams = self.world.log_dir / "edge.run" / "upstreams.conf"
+        upstreams.write_text(upstreams.read_text().replace("\n", f"\n  server 127.0.0.1:{port} max_fails=0;\n", 1))
+        self.world.processes["edge"].send_signal(signal.SIGHUP)
+
+    def kill_in_turn(self):
+        for instance in 2 * self.instances:
+            wait(SECONDS / 6)
+            self.questions_of_killed += self.questions(instance)
+            self.world.kill_and_restart(instance)
+            self.world.wait_ready(instance)
+
+    def write(self, person, texts, began):
+        for text, at in texts:
+            wait(max(0, began + at - time.monotonic()))
+            self.sent[text] = time.monotonic()
+            until_done(chat.say, person, self.show, text)
+            until_done(chat.tap, person, self.show, heart="3")
+
+    async def until(self, what, holds):
+        await asyncio.to_thread(eventually, 120, f"every viewer has {what}", lambda: all(map(holds, self.viewers)), 0.2)
+
+    async def round(self, name, *meanwhile):
+        """Returns the 95th percentiles of the delays of near and far viewers in seconds, and the questions a second."""
+        run, known = asyncio.get_running_loop().run_in_executor, len(self.sent)
+        texts = [(f"{name} {nth}", nth / 4) for nth in range(4 * SECONDS)]
+        asked, began, worked = self.all_questions(), time.monotonic(), time.thread_time()
+        await asyncio.gather(
+            *(run(self.threads, work) for work in meanwhile),
+            *(
+                run(self.threads, self.write, person, texts[nth::WRITERS], began)
+                for nth, person in enumerate(self.writers)
+            ),
+        )
+        pace = (self.all_questions() - asked) / (time.monotonic() - began)
+        busy = (time.thread_time() - worked) / (time.monotonic() - began)
+        self.taps += 3 * len(texts)
+        await self.until(
+            "all messages, and sums that equal the taps",
+            lambda v: len(v.got) >= len(self.sent) and v.sums["heart"] == self.taps,
+        )
+        for viewer in self.viewers:
+            assert [number for number, _, _ in viewer.got] == list(range(1, len(self.sent) + 1)) and {
+                text for _, text, _ in viewer.got
+            } == set(self.sent), f"a message is lost, doubled or out of order: {viewer.got}"
+        near, far = (
+            sorted(
+                when - self.sent[text]
+                for viewer in self.viewers
+                if bool(viewer.delay) == is_far
+                for _, text, when in viewer.got[known:]
+            )
+            for is_far in (False, True)
+        )
+        p95, far_p95 = near[len(near) * 95 // 100], far[len(far) * 95 // 100]
+        print(
+            f"{name}: {len(self.viewers)} viewers, {len(texts)} messages, p50 {near[len(near) // 2]:.2f} s,"
+            f" p95 {p95:.2f} s "
+            f"(far viewers {far_p95:.2f} s), {pace:.1f} questions/s, {self.taps} taps = sums;"
+            f" the viewers took {busy:.0%} of a core"
+        )
+        return p95, far_p95, pace
+
+    async def both_rounds(self):
+        following = [asyncio.create_task(viewer.follow()) for viewer in self.viewers]
+        await self.until("a first batch", lambda viewer: viewer.sums)
+        calm = await self.round("calm")
+        await asyncio.to_thread(self.add_instance)
+        killed = await self.round("killed", self.kill_in_turn)
+        for task in following:
+            task.cancel()
+        return calm, killed
+
+
+@pytest.fixture
+def load_generator():
+    """This process needs a socket for each viewer, and a garbage collection would count as latency."""
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limits[1], limits[1]))
+    gc.disable()
+    yield
+    gc.enable()
+    gc.collect()  # closes the viewers' sockets
+    resource.setrlimit(resource.RLIMIT_NOFILE, limits)
+
+
+def test_every_viewer_gets_every_message_in_time(load_generator):
+    with World("live_chat") as world:
+        school = live_school(world)
+        show = add_live_show(school, kinds=(("Эфир", "0", None),))
+        go_live(school, show)
+        writers = [chat.admit(school, show) for _ in range(WRITERS)]
+        viewers = [
+            Follower(viewer, 0.6 if nth % 10 == 0 else 0) for nth, viewer in enumerate(crowd(school, show, VIEWERS))
+        ]
+        (p95, far_p95, calm_pace), (_, _, killed_pace) = asyncio.run(Run(school, show, writers, viewers).both_rounds())
+        if not is_sanitized("stage"):
+            assert p95 <= 1.2 and far_p95 <= 3, "messages took too long"
+        assert 0 < calm_pace <= 5 and killed_pace <= 5, "the daemons got more than 5 questions a second"
+        world.assert_no_surprises()

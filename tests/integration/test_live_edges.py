@@ -1,0 +1,318 @@
+"""What a viewer of a real stream of 0.5 Mbit/s costs: at an edge, at the same nginx without the gate, and at stage
+and PostgreSQL; by HTTPS at an edge with and without the gate (decision 99), and at the nginx of deploy/production.
+Then how many viewers one edge and two edges serve, each held to a share of a core in the place of a machine of its
+own; that part needs root. wrk plays the viewers. VIEWERS sets another size. A build with sanitizers prints the
+figures and does not judge them."""
+import contextlib
+import os
+import pathlib
+import re
+import shutil
+import statistics
+import subprocess
+
+import pytest
+
+from support.box_office import add_person, buy
+from support.media import PROGRAM, Encoder
+from support.programs import is_sanitized
+from support.stage import add_live_show, live_school, stream_address
+from support.viewers import crowd
+from support.world import ROOT, World, call, eventually, free_port, wait
+
+pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(20 * 60)]
+
+VIEWERS = int(os.environ.get("VIEWERS", 2000))
+WARM_SECONDS, SECONDS, ROUNDS = 5, 12, 3
+SHARE = 0.08  # of a core, for each edge: two such edges and their viewers fit beside each other on two cores
+CACHES = pathlib.Path(f"/dev/shm/coursegate-edges-{os.getpid()}")
+
+# Each connection asks twice a second, as a player does: for the playlist, and for the newest segment.
+VIEWER = """
+local viewers, asked, segment, looked = {}, 0, nil, 0
+function init(args)
+  for line in io.lines(args[1]) do table.insert(viewers, {line:match("(%S+) (%S+)")}) end
+  playlist = args[2]
+end
+function delay() return math.random(400, 600) end
+function request()
+  if looked ~= os.time() then
+    local file = io.open(playlist)
+    looked, segment = os.time(), file:read("*a"):match("(%d+%.ts)%s*$")
+    file:close()
+  end
+  asked = asked + 1
+  local n, round = asked % #viewers + 1, math.floor(asked / #viewers)
+  local file = (n + round) % 2 == 0 and "index.m3u8" or segment
+  return wrk.format("GET", viewers[n][1] .. file, {["X-Forwarded-For"] = viewers[n][2]})
+end
+"""
+
+
+def family(pid):
+    return [pid, *map(int, pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split())]
+
+
+def processor_seconds(pids):
+    total = 0
+    for pid in pids:
+        with contextlib.suppress(OSError):  # a connection to PostgreSQL has ended
+            total += sum(
+                int(path.read_text().split()[0]) for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat")
+            )
+    return total / 1e9
+
+
+def watch(school, show, audiences, watched=(), is_too_many=False):
+    """`audiences` is {an edge's URL: its viewers}. Returns how many viewers each edge serves whole, the bits a
+    second, and the cores that each list of processes in `watched` uses. A failed request is a fault, unless the
+    edges get too many on purpose."""
+    folder, runs = school.world.log_dir, []
+    (folder / "viewer.lua").write_text(VIEWER)
+    for n, (url, viewers) in enumerate(audiences.items()):
+        (folder / f"viewers{n}").write_text(
+            "".join(f"/media/{one.token}/{one.show_id}/ {one.address}\n" for one in viewers)
+        )
+        runs.append(
+            subprocess.Popen(
+                [
+                    "prlimit",
+                    "--nofile=20000",
+                    "wrk",
+                    "-t1",
+                    f"-c{len(viewers)}",
+                    f"-d{WARM_SECONDS + SECONDS}s",
+                    "--timeout",
+                    "20s",
+                    "-s",
+                    folder / "viewer.lua",
+                    url,
+                    "--",
+                    folder / f"viewers{n}",
+                    school.media.folder / "hls" / show["show_id"] / "index.m3u8",
+                ],
+                stdout=subprocess.PIPE,
+                text=True,
+            )
+        )
+    wait(WARM_SECONDS)
+    before = [processor_seconds(pids) for pids in watched]
+    wait(SECONDS - 1)
+    cores = [(processor_seconds(pids) - began) / (SECONDS - 1) for pids, began in zip(watched, before)]
+    served, bits = [], 0
+    for told in [run.communicate(timeout=120)[0] for run in runs]:
+        failed = re.search(r"Non-2xx.*: (\d+)", told)
+        if not is_too_many:
+            assert not failed and "Socket errors" not in told, f"viewers were refused or cut off:\n{told}"
+        requests = float(re.search(r"Requests/sec: +([\d.]+)", told)[1]) - int(failed[1] if failed else 0) / (
+            WARM_SECONDS + SECONDS
+        )
+        served.append(requests / 2)
+        amount, unit = re.search(r"Transfer/sec: +([\d.]+)([KMG])B", told).groups()
+        bits += 8 * float(amount) * 1024 ** ("KMG".index(unit) + 1)
+    return served, bits, cores
+
+
+def start_edge(school, name, **settings):
+    """With its cache in memory, as in the package and in Compose."""
+    return school.media.start_edge(name, RUNTIME_DIRECTORY=f"{CACHES}/{name}", **settings)
+
+
+def start_edge_without_gate(school, name, **settings):
+    copy = shutil.copytree(PROGRAM.parent, school.world.log_dir / f"{name}-program")
+    (copy / "edge.conf").write_text((copy / "edge.conf").read_text().replace("auth_request /may-watch;", ""))
+    return start_edge(school, name, program=copy / PROGRAM.name, **settings)
+
+
+def measure_costs(school, show, peer):
+    """Returns the cores that one viewer takes: in all, and at the edge."""
+    world = school.world
+    edge, stage, origin, other = (family(world.processes[name].pid) for name in ("edge", "stage", "origin", "peer"))
+    viewers, rounds = crowd(school, show, VIEWERS), []
+    for _ in range(ROUNDS):  # in turns, so that both have the same bad moments
+        database = [
+            pid
+            for pid, in world.sql(
+                "select pid from pg_stat_activity where datname = current_database() and usename = 'coursegate_stage'"
+            )
+        ]
+        (served,), bits, cores = watch(school, show, {school.media.edge_url: viewers}, (edge, stage, database, origin))
+        (served_by_peer,), _, (peers_cores,) = watch(school, show, {peer: viewers}, (other,))
+        rounds.append([bits / served, *(used / served for used in cores), peers_cores / served_by_peer])
+    bits, *ours, peers = map(statistics.median, zip(*rounds))
+    print(
+        f"{VIEWERS} viewers at {bits / 1e6:.2f} Mbit/s each, % of a core a viewer: edge {ours[0]:.4%},"
+        f" stage {ours[1]:.4%}, "
+        f"PostgreSQL {ours[2]:.4%}, origin {ours[3]:.4%}; together {sum(ours):.4%} (ceiling 0.03 %)"
+    )
+    print(
+        f"viewers for one core: edge {1 / ours[0]:.0f}, stage {1 / ours[1]:.0f}, PostgreSQL {1 / ours[2]:.0f};"
+        f" for 1 Gbit/s: {1e9 / bits:.0f}"
+    )
+    print(f"without the gate {1 / peers:.0f}: with the gate {peers / ours[0]:.2f} of that by plain HTTP", flush=True)
+    return sum(ours), ours[0]
+
+
+def measure_https(school, show):
+    """Returns the viewers of an edge with the gate, as a share of those of the same nginx without the gate."""
+    world, folder, plain, secure = school.world, school.world.log_dir, free_port(), free_port()
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+            "-subj",
+            "/CN=localhost",
+            "-keyout",
+            folder / "privkey.pem",
+            "-out",
+            folder / "fullchain.pem",
+        ],
+        check=True,
+        capture_output=True,
+        timeout=60,
+    )
+    text = (ROOT / "deploy/production/nginx.conf").read_text()
+    temporary = "".join(
+        f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+    )
+    for theirs, ours in (
+        ("/var/run", folder),
+        ("/etc/nginx/certificates", folder),
+        ("listen 80", f"listen 127.0.0.1:{plain}"),
+        ("listen 443", f"listen 127.0.0.1:{secure}"),
+        ("edge:8105", school.media.edge_url.removeprefix("http://")),
+        ("$remote_addr", "$http_x_forwarded_for"),
+        ("server_tokens off;", "access_log off;" + temporary),
+    ):
+        text = text.replace(theirs, str(ours))
+    (folder / "proxy.conf").write_text(text)
+    world.start_program(
+        "proxy",
+        [
+            "prlimit",
+            "--nofile=20000",
+            "/usr/sbin/nginx",
+            "-e",
+            "stderr",
+            "-g",
+            "daemon off;",
+            "-c",
+            folder / "proxy.conf",
+        ],
+        None,
+    )
+    eventually(60, "the proxy answers", lambda: call(f"http://127.0.0.1:{plain}", "GET", "/")[0] == 301)
+    (served,), _, (proxy, edge) = watch(
+        school,
+        show,
+        {f"https://127.0.0.1:{secure}": crowd(school, show, VIEWERS // 2)},
+        [family(world.processes[name].pid) for name in ("proxy", "edge")],
+    )
+    print(f"by HTTPS, viewers for one core of proxy and edge: {served / (proxy + edge):.0f}", flush=True)
+
+    certificate = {"EDGE_CERTIFICATE": str(folder / "fullchain.pem"), "EDGE_KEY": str(folder / "privkey.pem")}
+    urls = {
+        "secure": start_edge(school, "secure", **certificate),
+        "secure-peer": start_edge_without_gate(school, "secure-peer", **certificate),
+    }
+    audiences = {url.replace("http:", "https:"): crowd(school, show, VIEWERS // 2) for url in urls.values()}
+    rounds = []
+    for _ in range(ROUNDS):  # side by side, so that both have the same bad moments
+        served, _, cores = watch(school, show, audiences, [family(world.processes[name].pid) for name in urls])
+        rounds.append([count / used for count, used in zip(served, cores)])
+    ours, peers, share = map(statistics.median, zip(*[(gated, bare, gated / bare) for gated, bare in rounds]))
+    print(
+        f"by HTTPS, viewers for one core of an edge: {ours:.0f}, without the gate {peers:.0f}:"
+        f" {share:.2f} of that (floor 0.8)",
+        flush=True,
+    )
+    return share
+
+
+@contextlib.contextmanager
+def held_to_share(pids):
+    """A control group of version 1 or 2, whose processes get SHARE of a core."""
+    root = pathlib.Path("/sys/fs/cgroup")
+    is_old = (root / "cpu" / "cpu.cfs_quota_us").exists()
+    group = (root / "cpu" if is_old else root) / f"coursegate-edge-{pids[0]}"
+    group.mkdir()
+    try:
+        (group / ("cpu.cfs_quota_us" if is_old else "cpu.max")).write_text(str(int(SHARE * 100_000)))
+        for pid in pids:
+            (group / "cgroup.procs").write_text(str(pid))
+        yield
+    finally:
+        for pid in (group / "cgroup.procs").read_text().split():
+            (group.parent / "cgroup.procs").write_text(pid)
+        group.rmdir()
+
+
+def measure_two_edges(school, show, peer, cores_a_viewer):
+    """Each edge gets more viewers than it can serve. Returns how many times the viewers of one edge two edges serve.
+    A busier machine makes each request dearer. So the edge without the gate works beside the single edge, and is not
+    counted."""
+    urls = [school.media.edge_url, start_edge(school, "second")]
+    audiences = {url: crowd(school, show, int(1.5 * SHARE / cores_a_viewer)) for url in urls}
+    with contextlib.ExitStack() as limits:
+        for name in ("edge", "second", "peer"):
+            limits.enter_context(held_to_share(family(school.world.processes[name].pid)))
+        single = {urls[0]: audiences[urls[0]], peer: audiences[urls[1]]}
+        rounds = [
+            [
+                watch(school, show, single, is_too_many=True)[0][0],
+                sum(watch(school, show, audiences, is_too_many=True)[0]),
+            ]
+            for _ in range(ROUNDS)
+        ]
+    one, two = map(statistics.median, zip(*rounds))
+    print(
+        f"edges with {SHARE} of a core each, asked by {len(audiences[urls[0]])} viewers each: one serves {one:.0f},"
+        f" two serve {two:.0f}: "
+        f"{two / one:.2f} times (floor 1.9)"
+    )
+    assert one <= 0.9 * len(
+        audiences[urls[0]]
+    ), "one edge has served nearly all of its viewers, so its limit was not measured"
+    return two / one
+
+
+@pytest.fixture(autouse=True)
+def caches():
+    CACHES.mkdir(mode=0o700)
+    yield
+    shutil.rmtree(CACHES)
+
+
+def test_viewers_are_cheap_and_edges_scale():
+    with World("live_edges") as world:
+        school = live_school(world)
+        world.stop("edge")
+        school.media.edge_url = start_edge(school, "edge")
+        show = add_live_show(school, kinds=(("Эфир", "0", None),))
+        buy(school, add_person(school), show)
+        # With sound and the segments' own overhead, this makes 0.5 Mbit/s.
+        steady_rate = ("-b:v", "420k", "-minrate", "420k", "-maxrate", "420k", "-bufsize", "420k", "-nal-hrd", "cbr")
+        with Encoder(stream_address(school, show), more=steady_rate):
+            eventually(
+                60, "the stream has a playlist", (school.media.folder / "hls" / show["show_id"] / "index.m3u8").exists
+            )
+            peer = start_edge_without_gate(school, "peer")
+            in_all, at_edge = measure_costs(school, show, peer)
+            share = measure_https(school, show)
+            can_limit = os.access("/sys/fs/cgroup", os.W_OK)
+            times = measure_two_edges(school, show, peer, at_edge) if can_limit else None
+        world.assert_no_surprises()
+        if is_sanitized("stage"):
+            print("built with sanitizers: not judged")
+        else:
+            assert in_all <= 0.0003
+            assert share >= 0.8
+            assert not can_limit or times >= 1.9
+        if not can_limit:
+            print("two edges were not measured: this user may not make control groups")

@@ -1,0 +1,151 @@
+"""What encoders and servers do to a stream, with real ffmpeg and nginx: bad settings, an encoder that hangs or dies,
+a wrong key, RTMPS, an origin that is killed, and a stage that is down. Prints how soon the state follows; a build
+with sanitizers does not judge the times."""
+import signal
+import subprocess
+import time
+
+import pytest
+
+from support.media import Encoder
+from support.programs import is_sanitized
+from support.stage import add_live_show, live_school, stream_address
+from support.studio import Studio
+from support.world import World, eventually, free_port, wait
+
+pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(15 * 60)]
+
+BAD_SETTINGS = [  # what the studio finds, and the encoder's settings
+    (["rare_keyframes"], {"keyframe_seconds": 5}),
+    (["video_codec"], {"more": ["-c:v", "flv1"]}),
+    (
+        ["large_picture", "high_bit_rate"],
+        {
+            "source": "color=size=2560x1440:rate=2",
+            "rate": 2,
+            "more": ["-b:v", "7M", "-minrate", "7M", "-maxrate", "7M", "-bufsize", "7M", "-x264-params", "nal-hrd=cbr"],
+        },
+    ),
+    (["no_sound"], {"more": ["-an"]}),
+    (["audio_codec"], {"more": ["-c:a", "libmp3lame", "-ar", "44100"]}),
+    (["silence"], {"more": ["-af", "volume=0"]}),
+    (["too_loud"], {"more": ["-af", "volume=20"]}),
+]
+late = []
+
+
+def timed(what, goal, until):
+    began = time.monotonic()
+    until()
+    took = time.monotonic() - began
+    print(f"{what}: {took:.1f} s (goal {goal} s)", flush=True)
+    if took > goal:
+        late.append(what)
+
+
+def bad_encoders(studio, address):
+    """Each encoder replaces the one before, which hangs. Viewers never read "back in a moment"."""
+    with Encoder(address) as before:
+        timed("start → the studio says that all is fine", 8, studio.arrival)
+        for findings, settings in BAD_SETTINGS:
+            before.hang()
+            encoder = Encoder(address, **settings)
+            try:
+                timed(f"start → the studio finds {', '.join(findings)}", 12, lambda: studio.arrival(*findings))
+            finally:
+                before.kill()
+                before = encoder
+        assert studio.history() == ["live"], studio.history()
+        before.hang()
+        timed("the encoder hangs → away", 13, lambda: studio.becomes("away"))
+        before.kill()
+
+
+def strangers(studio, address):
+    with Encoder(address):
+        timed("the encoder is back → live", 3, lambda: studio.becomes("live"))
+        studio.arrival()
+        states = studio.history()
+        with Encoder(address[:-4] + "zzzz") as stranger:
+            eventually(60, "a wrong key is refused", stranger.is_refused)
+        played = subprocess.run(["ffprobe", "-v", "error", "-show_streams", address], capture_output=True, timeout=60)
+        assert played.returncode != 0 and not played.stdout, "RTMP plays the stream"
+        assert studio.history() == states and studio.status()["arrival"], "a stranger has disturbed the stream"
+    timed("the encoder dies → away", 1, lambda: studio.becomes("away"))
+
+
+def killed_origin(school, studio, address):
+    world, media, port = school.world, school.media, free_port()
+    with Encoder(address):
+        studio.arrival()
+        media.kill("origin")
+        timed("the origin is killed → away", 10, lambda: studio.becomes("away"))
+    eventually(60, "the studio says that the origin is away", lambda: studio.status()["is_origin_away"], every=0.3)
+    key, certificate = str(world.log_dir / "key.pem"), str(world.log_dir / "certificate.pem")
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=localhost",
+            "-keyout",
+            key,
+            "-out",
+            certificate,
+        ],
+        check=True,
+        capture_output=True,
+        timeout=60,
+    )
+    media.start_origin(RTMPS_CERTIFICATE=certificate, RTMPS_KEY=key, RTMPS_PORT=str(port))
+    with Encoder(address.replace(media.rtmp_url, f"rtmps://127.0.0.1:{port}/live")):
+        timed("the origin is back, an encoder comes by RTMPS → live", 3, lambda: studio.becomes("live"))
+        studio.arrival()
+
+
+def stage_down(school, studio, address):
+    world = school.world
+    daemon, settings = world.started["stage"]
+    studio.becomes("away")
+    world.stop("stage", signal.SIGKILL)
+    with Encoder(address) as encoder:
+        wait(3)
+        world.start(daemon, **settings)
+        timed("stage is back → the encoder that has waited is live", 2, lambda: studio.becomes("live"))
+        studio.arrival()
+        assert not encoder.is_refused()
+        world.stop("stage", signal.SIGKILL)
+    wait(22)  # the origin gives its hook up after 20 s
+    assert studio.column("state") == "live"
+    world.start(daemon, **settings)
+    timed("stage is back, the hook is lost → away", 3, lambda: studio.becomes("away"))
+
+
+def cancelled(school, studio, address):
+    with Encoder(address) as encoder:
+        studio.becomes("live")
+        school.world.sql("update tickets.shows set state = 'cancelled' where show_id = %s", studio.id)
+        timed(
+            "the show is cancelled → its encoder is dropped",
+            5,
+            lambda: eventually(60, "the encoder is dropped", encoder.is_refused),
+        )
+    assert studio.column("state") == "over"
+
+
+def test_studio_follows_a_stream_through_failures():
+    with World("live_studio") as world:
+        school = live_school(world)
+        show = add_live_show(school)
+        studio, address = Studio(school, show), stream_address(school, show)
+        bad_encoders(studio, address)
+        strangers(studio, address)
+        for step in (killed_origin, stage_down, cancelled):
+            step(school, studio, address)
+        world.assert_no_surprises()
+        if not is_sanitized("stage"):
+            assert not late, f"too late: {'; '.join(late)}"

@@ -1,0 +1,63 @@
+"""The Debian package on a bare machine. COURSEGATE_BEFORE names the .deb of the previous release."""
+import os
+import time
+
+import pytest
+
+from support.debian_machines import debian_machines
+from support.world import ROOT
+
+pytestmark = [pytest.mark.long("packages"), pytest.mark.optimised, pytest.mark.timeout(20 * 60)]
+
+BEFORE = os.environ.get("COURSEGATE_BEFORE")
+
+
+def assert_daemons_are_isolated(machine):
+    """A spy with one daemon's user reads /proc while all daemons restart, and must catch no secret of the others."""
+    machine.install("--no-install-recommends python3")
+    machine.wait_ready()
+    print(machine.run("python3 -", input=(ROOT / "tests/support/daemon_users.py").read_text()))
+
+
+def test_installation_works_within_five_minutes_and_survives_a_reboot():
+    with debian_machines() as boot:
+        machine = boot("learn")
+        began = time.monotonic()
+        machine.install()
+        machine.start_sandbox()
+        assert "login/link?token=" in machine.set_up()
+        machine.wait_for("curl -fsS -o /dev/null http://127.0.0.1:8080/login")
+        seconds = time.monotonic() - began
+        print(f"the first page came after {seconds:.0f} s")
+        assert seconds < 300
+        machine.wait_ready()
+        machine.assert_videos_open()
+
+        key = machine.setting("SECRET_KEY")
+        machine.run("coursegate-ctl setup --yes")
+        assert machine.setting("SECRET_KEY") == key
+        assert_daemons_are_isolated(machine)
+
+        machine.reboot()
+        machine.wait_ready(90)
+
+
+@pytest.mark.skipif(not BEFORE, reason="COURSEGATE_BEFORE names no previous release")
+def test_videos_open_during_a_downgrade_and_an_upgrade():
+    with debian_machines() as boot:
+        machine = boot("learn")
+        machine.install()
+        machine.start_sandbox()
+        machine.set_up()
+        machine.wait_ready()
+        machine.assert_videos_open()
+
+        machine.upload(BEFORE, "/root/before.deb")
+        for package in ("before.deb", "coursegate_*.deb"):
+            machine.install(f"--allow-downgrades --reinstall /root/{package}")
+            machine.run("coursegate-ctl upgrade --check")
+            machine.assert_videos_open()  # the daemons have not been restarted yet
+            machine.run("coursegate-ctl upgrade")
+            machine.wait_ready()
+            machine.assert_videos_open()
+        assert_daemons_are_isolated(machine)

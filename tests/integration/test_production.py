@@ -1,0 +1,149 @@
+"""deploy/production/compose.yaml as an operator starts it, with the sandbox as the outside world. Behind Caddy's HTTPS
+a passed lesson opens its video, and two edges serve a live stream. Every container is restricted, no daemon knows
+another's login, and nginx can replace Caddy."""
+import contextlib
+import os
+import re
+import secrets
+import sys
+
+import pytest
+
+from support.external import attempt, make_certificate, require_compose, run
+from support.world import COURSE, ROOT, eventually, free_port
+
+pytestmark = [pytest.mark.long("production"), pytest.mark.optimised, pytest.mark.timeout(60 * 60)]
+
+LIMITS = (
+    "{{.Name}} {{.HostConfig.RestartPolicy.Name}} {{.HostConfig.ReadonlyRootfs}} {{.HostConfig.CapDrop}}"
+    " {{.HostConfig.Memory}} {{.HostConfig.PidsLimit}} {{.HostConfig.SecurityOpt}}"
+)
+OVERRIDES = """services:
+  nginx: {volumes: ["%s:/etc/nginx/certificates:ro"]}
+  sandbox: {image: "coursegate:local", command: ["sandbox"], environment: {PORT: "8090"}}
+  ctl: {environment: {SANDBOX_URL: "http://sandbox:8090"}}
+"""
+
+
+def new_settings():
+    return f"""{run("docker", "run", "--rm", "coursegate:local", "coursegate-ctl", "settings", "--compose")}
+APP_URL=https://localhost
+COURSEGATE_IMAGE=coursegate:local
+COURSEGATE_IMAGE_MEDIA=coursegate-media:local
+RTMP_PORT={free_port()}
+RECORDING_MIN_FREE_PERCENT=0
+HTTP_PORT={free_port()}
+HTTPS_PORT={free_port()}
+STEPIK_URL=http://sandbox:8090
+STEPIK_REQUESTS_PER_SECOND=20
+STEPIK_SWEEP_SECONDS=2
+STEPIK_COURSE_ID={COURSE}
+STEPIK_CLIENT_ID=sandbox-client
+STEPIK_CLIENT_SECRET=sandbox-secret
+BOOMSTREAM_URL=http://sandbox:8090
+BOOMSTREAM_API_KEY=sandbox-key
+BOOMSTREAM_SUBSCRIPTION=SBXGROUP
+REPLICATION_PASSWORD={secrets.token_hex(24)}
+BROKER_COOKIE={secrets.token_hex(24)}
+"""
+
+
+class Deployment(contextlib.AbstractContextManager):
+    def __init__(self, folder, *more_files):
+        env_file, overrides, certificates = folder / ".env", folder / "outside.yaml", folder / "certificates"
+        env_file.write_text(new_settings())
+        overrides.write_text(OVERRIDES % certificates)
+        certificates.mkdir()
+        make_certificate("localhost", certificates / "privkey.pem", certificates / "fullchain.pem")
+        self.settings = dict(re.findall(r"^(\w+)=(.*)$", env_file.read_text(), re.MULTILINE))
+        self.url, self.proxy = f"https://localhost:{self.settings['HTTPS_PORT']}", "caddy"
+        self.command = [*require_compose(), "-p", f"coursegate-production-{os.getpid()}", "--env-file", env_file]
+        for file in ("deploy/production/compose.yaml", *more_files, overrides):
+            self.command += ["-f", file]
+
+    def __exit__(self, kind, value, trace):
+        if kind:
+            print(self.attempt("ps").stdout, self.attempt("logs", "--tail", 20).stdout)
+        self.attempt("--profile", "caddy", "down", "-v", "--remove-orphans")
+
+    def compose(self, *arguments):
+        return run(*self.command, "--profile", self.proxy, *arguments)
+
+    def attempt(self, *arguments):
+        return attempt(*self.command, "--profile", self.proxy, *arguments)
+
+    def ctl(self, *arguments):
+        return self.compose("run", "--rm", "-T", "ctl", *arguments)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def images():
+    require_compose()
+    build = ("docker", "build", "-q", "-f", "deploy/docker/Dockerfile")
+    run(*build, "-t", "coursegate:local", ".", timeout=45 * 60)
+    run(*build, "-t", "coursegate-media:local", "--target", "media", ".")
+
+
+def assert_site_responds(site):
+    curl = ("curl", "-kfsS", "--max-time", 30)
+    eventually(120, f"{site.proxy} responds", lambda: attempt(*curl, f"{site.url}/healthz").returncode == 0, every=0.5)
+    assert "<form" in run(*curl, f"{site.url}/login")
+
+
+def assert_videos_open(site):
+    assert "videos opened" in site.ctl("demo").splitlines()[-1]
+
+
+def assert_stream_works(site):
+    rtmp = f"rtmp://127.0.0.1:{site.settings['RTMP_PORT']}/live"
+    ffmpeg = "docker run --rm --network host coursegate-media:local ffmpeg".split()
+    arguments = (site.url, site.settings["ADMIN_API_TOKEN"], site.url, rtmp, *ffmpeg)
+    environment = {**os.environ, "PYTHONPATH": f"{ROOT}/tests:{ROOT}/deploy/local"}
+    run(sys.executable, "-m", "support.deployed_stream", *arguments, env=environment)
+    logs = site.attempt("logs")
+    assert not re.findall(r".*/media/[A-Za-z0-9_-]{44}/", logs.stdout + logs.stderr), "a log has a viewer's token"
+
+
+def assert_least_privilege(site):
+    limits = run("docker", "inspect", "-f", LIMITS, *site.compose("ps", "-q").split())
+    for line in limits.splitlines():
+        if not re.search(r"([_-])(migrate|broker-config|sandbox)\1", line):
+            assert re.search(r"unless-stopped .* \[ALL\] [1-9]\d+ [1-9]\d* \[no-new-privileges:true\]", line), line
+    assert re.search(r"web-gateway.* unless-stopped true ", limits)
+
+    of_billing = run("docker", "inspect", "-f", "{{json .Config.Env}}", site.compose("ps", "-q", "billing"))
+    for name in ("AMQP_URL_WEB_GATEWAY", "DATABASE_URL_WEB_GATEWAY", "ADMIN_API_TOKEN", "POSTGRES_PASSWORD"):
+        assert site.settings[name] not in of_billing, name
+
+
+def start_and_check(site):
+    site.compose("up", "-d", "--scale", "edge=2")
+    assert_site_responds(site)
+    assert_videos_open(site)
+    assert "https://localhost/login/link" in site.ctl("admin", "--email", "olga@example.org")
+    assert_stream_works(site)
+    assert_least_privilege(site)
+
+    site.compose("rm", "-sf", "caddy")
+    site.proxy = "nginx"
+    site.compose("up", "-d", "nginx")
+    assert_site_responds(site)
+    assert_stream_works(site)
+
+
+def test_production_works_behind_caddy_and_nginx(tmp_path):
+    with Deployment(tmp_path) as site:
+        start_and_check(site)
+
+
+def test_production_cluster_survives_the_loss_of_one_of_each_server(tmp_path):
+    with Deployment(tmp_path, "deploy/cluster/compose.yaml") as site:
+        # An older broker rejects members.conf. Then `migrate` restarts without end, and `up` waits for it.
+        image = re.search(r"image: (rabbitmq:\S+)", (ROOT / "deploy/cluster/compose.yaml").read_text())[1]
+        version = run("docker", "run", "--rm", "--entrypoint", "rabbitmqctl", image, "version")
+        major, minor = map(int, re.search(r"^(\d+)\.(\d+)\.", version, re.MULTILINE).groups())
+        assert (major, minor) >= (3, 13), "deploy/cluster/members.conf needs RabbitMQ 3.13"
+
+        start_and_check(site)
+        site.compose("kill", "-s", "KILL", "etcd-1", "postgres-1", "rabbitmq-1")
+        assert_videos_open(site)

@@ -1,0 +1,99 @@
+"""500 purchases and 250 refunds on a bad day: a fifth of YooKassa's and Stripe's answers and a third of their
+notices go wrong, the bank refuses some, some refunds are made at the provider, and daemons are killed at random
+moments. The seed is printed; FAULT_SEED repeats it."""
+import contextlib
+import os
+import random
+import threading
+import time
+
+import pytest
+
+from support.background import in_background
+from support.purchases import Market, side_by_side
+from support.world import World, eventually, free_port, wait
+
+pytestmark = [pytest.mark.long("faults"), pytest.mark.timeout(30 * 60)]
+
+BUYERS, PRODUCTS, KILLS = 25, 20, 24
+PROVIDERS = ("yookassa", "stripe")
+CALLS = (
+    "status_429",
+    "status_500",
+    "bad_gateway_html",
+    "timeout_before",
+    "timeout_after",
+    "drop",
+    "drop_after",
+    "truncated",
+    "empty_body",
+)
+NOTICES = ("doubled", "delayed", "lost", "forged", "truncated", "reordered")
+
+seed = int(os.environ.get("FAULT_SEED", time.time_ns() % 1_000_000))
+rng = random.Random(seed)
+
+
+def inject(world):
+    for target in PROVIDERS:
+        for kind in CALLS:
+            world.control(
+                "POST",
+                "/faults",
+                {"target": target, "kind": kind, "share": 0.2 / len(CALLS), "millis": 3000, "seed": seed},
+            )
+        for kind in NOTICES:
+            world.control("POST", "/faults", {"target": target, "kind": f"notice_{kind}", "share": 0.3 / len(NOTICES)})
+
+
+def kill(world, is_over):
+    for _ in range(KILLS):
+        if is_over.wait(rng.uniform(0.5, 2.5)):
+            break
+        world.kill_and_restart(rng.choice(("billing", "billing", "web-gateway")))
+
+
+def test_ledgers_agree_despite_faults_and_kills():
+    print(f"FAULT_SEED={seed}", flush=True)
+    with World("long_purchases") as world, contextlib.ExitStack() as killing:
+        world.gateway_url = f"http://127.0.0.1:{free_port()}"
+        world.start_all(web_gateway={"APP_URL": world.gateway_url})
+        world.start("billing")
+        world.connect_course()
+        market = Market(world, BUYERS, PRODUCTS, rng, PROVIDERS)
+        inject(world)
+        is_over = threading.Event()
+        killer = in_background(kill, world, is_over)
+        killing.callback(killer.result, 60)
+        killing.callback(is_over.set)
+        began = time.monotonic()
+
+        def shop(buyer):
+            for product in market.products:
+                market.order(buyer, product)
+
+        buying = in_background(side_by_side, 8, shop, market.buyers)
+        while not buying.done():
+            assert time.monotonic() < began + 1200, f"only {len(market.orders)} orders were placed"
+            market.bank(refuses=0.1)
+            wait(0.5)
+        buying.result()
+        orders = list(market.orders.items())
+
+        def paid():
+            market.bank()
+            return market.all_paid()
+
+        eventually(600, f"{len(orders)} orders are paid", paid, every=1)
+        half = [(order, price if number % 3 else price // 2) for number, (order, (_, price)) in enumerate(orders[::2])]
+        # so much goes back at the provider
+        half = [(order, back, rng.choice((0, 0, back // 2, back))) for order, back in half]
+        side_by_side(8, lambda one: market.give_back(*one), half)
+        eventually(600, f"{len(half)} refunds are made", lambda: market.all_returned() or market.compare(), every=1)
+        killing.close()
+        world.control("DELETE", "/faults")
+        market.assert_settled()
+        print(
+            f"{len(orders)} purchases, {len(half)} refunds, {world.kills} kills in {time.monotonic() - began:.0f} s:"
+            " nothing lost, nothing twice"
+        )

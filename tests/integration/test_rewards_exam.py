@@ -1,0 +1,245 @@
+"""500 students sit an exam at once, and each answers every three seconds. An answer is confirmed within a second, 99
+of 100 within 200 ms. While rewards (two instances), web-gateway and the database are killed, no confirmed answer is
+lost, no repeated request brings an older one back, and each outage is given back once. All sittings are handed in
+within 5 s after their grace.
+
+TAKERS sets another size. A build with sanitizers prints the latencies and does not judge them."""
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import os
+import random
+import re
+import signal
+import threading
+import time
+import urllib.parse
+
+import pytest
+
+from support.exam_rows import add_exam
+from support.phone import enrol_by_hand
+from support.programs import is_sanitized
+from support.world import COURSE, World, eventually, servers, wait
+
+pytestmark = [pytest.mark.long("rewards"), pytest.mark.optimised, pytest.mark.timeout(20 * 60)]
+
+TAKERS = int(os.environ.get("TAKERS", "500"))
+QUESTIONS, SECONDS_BETWEEN_TAPS, OUTAGE, GRACE = 40, 3, 6, 5
+
+
+class Taker:
+    """Sends what exam.js sends. The text of an answer is "yes" if its version is even, so the database shows whether
+    the two belong together."""
+
+    def __init__(self, world, stepik_id, exam):
+        visitor = world.visitor(f"{stepik_id}@example.org")
+        page = visitor.send(f"/exams/{exam}", f"/exams/{exam}/start")
+        self.sitting = re.search(r'data-sitting="/sittings/([^"]+)"', page)[1]
+        self.csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
+        self.cookie = "; ".join(f"{cookie.name}={cookie.value}" for cookie in visitor.cookies)
+        self.connection = http.client.HTTPConnection(urllib.parse.urlsplit(world.gateway_url).netloc, timeout=8)
+        self.version = 0
+        self.confirmed = {}  # nth -> version
+
+    def send(self, nth, version, dies=False):
+        body = urllib.parse.urlencode(
+            {"csrf": self.csrf, "nth": nth, "version": version, "text": "no" if version % 2 else "yes"}
+        )
+        try:
+            self.connection.request(
+                "POST",
+                f"/sittings/{self.sitting}/answers",
+                body,
+                {
+                    "Cookie": self.cookie,
+                    "Accept": "application/json",
+                    "Content-Type": "application/x-www-form-urlencoded",
+                },
+            )
+            if not dies:
+                answer = self.connection.getresponse()
+                text = answer.read()
+                return answer.status == 200 and json.loads(text)["is_open"]
+        except (OSError, http.client.HTTPException):
+            pass
+        self.connection.close()
+        return False
+
+    def tap_until(self, stop, is_rough):
+        """Returns the seconds that each tap took; None for a tap that failed. A rough browser dies in mid-request,
+        and repeats old requests."""
+        took = []
+        self.connection.close()
+        stop.wait(random.uniform(0, SECONDS_BETWEEN_TAPS))
+        while not stop.is_set():
+            self.version += 1
+            nth, began = random.randrange(QUESTIONS), time.monotonic()
+            is_saved = self.send(nth, self.version, dies=is_rough and random.random() < 0.1)
+            took.append(time.monotonic() - began if is_saved else None)
+            if is_saved:
+                self.confirmed[nth] = self.version
+                if is_rough and self.version > 1:
+                    self.send(nth, self.version - 1)
+            stop.wait(SECONDS_BETWEEN_TAPS * random.uniform(0.5, 1.5))
+        return took
+
+
+@contextlib.contextmanager
+def tapping(takers, is_rough):
+    """All takers tap inside the block. Afterwards the list holds what tap_until() returned."""
+    stop, took = threading.Event(), []
+    with concurrent.futures.ThreadPoolExecutor(len(takers)) as threads:
+        each = [threads.submit(taker.tap_until, stop, is_rough) for taker in takers]
+        try:
+            yield took
+        finally:
+            stop.set()
+    took.extend(seconds for one in each for seconds in one.result())
+
+
+def seat_takers(world):
+    world.start_all()
+    world.connect_course()
+    for daemon in ("stepik-sync", "boomstream-grant"):  # Stepik does not know these students
+        world.stop(daemon)
+    people = list(range(7_000_000, 7_000_000 + TAKERS))
+    enrol_by_hand(world, people)
+    world.sql(
+        "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,"
+        " steps_total, missing_steps, "
+        "passed_before, seen_at, backfill) select course_id, person, lesson_id, true, 1, 1, '{}', now(), now(), false "
+        "from learning.v_structure, unnest(%s::bigint[]) person where course_id = %s",
+        people,
+        COURSE,
+    )
+    exam = add_exam(world, [("text", f"Question {n}", ["yes"], []) for n in range(QUESTIONS)])
+    world.sql(
+        "insert into rewards.due (design_id, user_id, is_bulk) select design_id, id, true from rewards.designs,"
+        " accounts.users "
+        "where stepik_user_id = any (%s)",
+        people,
+    )
+    for instance in ("rewards", "rewards-2"):
+        world.start("rewards", instance)
+    eventually(180, "all may sit", lambda: world.sql("select count(*) from rewards.certificates")[0][0] == TAKERS)
+    return [Taker(world, person, exam) for person in people]
+
+
+def assert_nothing_lost(world, takers):
+    stored = {
+        (sitting, nth): (version, given)
+        for sitting, nth, version, given in world.sql(
+            "select sitting_id::text, nth, version, given from rewards.answers"
+        )
+    }
+    for taker in takers:
+        for nth, confirmed in taker.confirmed.items():
+            version, given = stored.get((taker.sitting, nth), (0, None))
+            assert version >= confirmed and given == (
+                "no" if version % 2 else "yes"
+            ), f"version {confirmed} was confirmed, and {version} is stored with {given!r}"
+
+
+def measure_latency(world, takers):
+    with tapping(takers, is_rough=False) as took:
+        wait(20)
+    assert None not in took, f"{took.count(None)} of {len(took)} answers were not saved"
+    took.sort()
+    p99 = took[int(len(took) * 0.99) - 1]
+    print(
+        f"{TAKERS} takers, {len(took)} answers: median {took[len(took) // 2] * 1000:.0f} ms, p99 {p99 * 1000:.0f} ms,"
+        f" slowest {took[-1] * 1000:.0f} ms"
+    )
+    if not is_sanitized("rewards"):
+        assert p99 <= 0.2 and took[-1] <= 1, "answers are confirmed too slowly"
+
+
+def survive_outage(world, takers, name, kill, start):
+    def given_back():
+        return [
+            float(one)
+            for one in world.sql(
+                "select min(s), max(s) from (select extract(epoch from ends_at - started_at) s "
+                "from rewards.sittings) t"
+            )[0]
+        ]
+
+    before = given_back()[0]
+    with tapping(takers, is_rough=True):
+        wait(SECONDS_BETWEEN_TAPS + random.random())
+        killed = time.monotonic()
+        kill()
+        dead = time.monotonic()
+        wait(OUTAGE)
+    down = time.monotonic() - dead
+    start()
+    eventually(60, "the clock beats again", lambda: given_back()[0] > before)
+    longest = time.monotonic() - killed + 1.5  # the last beat was up to a second before the kill
+    for instance in ("web-gateway", "rewards", "rewards-2"):
+        world.wait_ready(instance)
+    wait(3)  # both instances have beaten
+    least, most = (seconds - before for seconds in given_back())
+    print(f"{name} was killed: down between {down:.1f} and {longest:.1f} s, {least:.1f} s given back")
+    assert down - 0.5 <= least <= most <= longest, f"between {least:.1f} and {most:.1f} s were given back"
+    assert_nothing_lost(world, takers)
+
+
+def survive_kills(world, takers):
+    for names in (("rewards", "rewards-2"), ("web-gateway",)):
+        survive_outage(
+            world,
+            takers,
+            names[0],
+            lambda names=names: [world.stop(name, signal.SIGKILL) for name in names],
+            lambda names=names: [world.start(names[0], name, ready=False) for name in names],
+        )
+    survive_outage(world, takers, "the database", lambda: servers("kill-database"), lambda: servers("start-database"))
+    with tapping(takers, is_rough=True):
+        for _ in range(8):
+            wait(random.uniform(0.5, 3))
+            world.kill_and_restart(random.choice(("rewards", "web-gateway")))
+    for instance in ("web-gateway", "rewards"):
+        world.wait_ready(instance)
+    assert_nothing_lost(world, takers)
+    print(
+        f"{world.kills} further kills: none of {sum(len(taker.confirmed) for taker in takers)} confirmed answers is"
+        " lost"
+    )
+
+
+def run_out_of_time(world):
+    wait(2)
+    world.sql("update rewards.sittings set ends_at = now() + interval '1 second'")
+    eventually(
+        60, "all are handed in", lambda: not world.sql("select 1 from rewards.sittings where handed_in_at is null")
+    )
+    first, last, misgraded = world.sql(
+        "select extract(epoch from min(handed_in_at - ends_at)), extract(epoch from max(handed_in_at - ends_at)),"
+        " count(*) filter (where "
+        "right_count <> (select count(*) from rewards.answers a where a.sitting_id = s.sitting_id"
+        " and a.version % 2 = 0)) from rewards.sittings s"
+    )[0]
+    print(f"handed in between {first - GRACE:.1f} and {last - GRACE:.1f} s after the grace")
+    assert (
+        first >= GRACE and last <= GRACE + 5 and not misgraded
+    ), f"too early or too late, or {misgraded} sittings are graded wrongly"
+    eventually(
+        60,
+        "one event for each sitting",
+        lambda: world.sql(
+            "select count(*), count(distinct event->'data'->>'sitting_id') from accounts.v_feed"
+            " where event->>'type' = 'exam_finished'"
+        )
+        == [(TAKERS, TAKERS)],
+    )
+
+
+def test_exam_loses_no_answer_and_no_time_in_outages():
+    with World("rewards_exam") as world:
+        takers = seat_takers(world)
+        measure_latency(world, takers)
+        survive_kills(world, takers)
+        run_out_of_time(world)
+        world.assert_no_surprises()

@@ -1,0 +1,149 @@
+"""1,000 people get a gift each (GIFTS names fewer, SEED another run), through rewards, two instances of the bot and
+the played Telegram. Most calls drop before, after or long after paying, and the three processes are killed in turn.
+Whoever got nothing is given the gift again. In the end Stars spent = gifts received = purchases done; a paid call
+was settled within 60 s, an unpaid one not before 15 minutes (the test moves those rows' times). Then: a price that
+changes during the call is booked as paid, a rule whose call is unknown stops within 5 s, and rewards knows a new
+gift within a second of the poll."""
+import contextlib
+import http.client
+import os
+import random
+import time
+import uuid
+
+import pytest
+
+from support.gifts import GIFT, OPEN, PRICE, SETTINGS, Giving
+from support.world import Failed, World, eventually, wait
+
+pytestmark = [pytest.mark.long("rewards"), pytest.mark.optimised, pytest.mark.timeout(45 * 60)]
+
+GIFTS, SEED = int(os.environ.get("GIFTS", 1000)), int(os.environ.get("SEED", random.randrange(1 << 30)))
+LATE_SECONDS, MOVED = 12, "14 min 40 s"  # so a late payment comes 8 s before its call would count as not done
+FAULTS = [
+    {"kind": "latency", "share": 1, "millis": 20},
+    {"kind": "status_429", "share": 0.01},
+    {"kind": "drop", "share": 0.25},
+    {"kind": "drop_after", "share": 0.33},
+    {"kind": "drop_late", "share": 0.5, "millis": 1000 * LATE_SECONDS},
+    {"kind": "bad_gateway_html", "share": 0.2, "effect": True},
+]
+PROCESSES = ("rewards", "telegram-bot", "second-bot")
+POLL = 0.5
+
+
+@pytest.fixture
+def world():
+    settings = {**SETTINGS, "telegram-bot": {**SETTINGS["telegram-bot"], "GIFTS_POLL_SECONDS": str(POLL)}}
+    with World("rewards_gifts", extra_env=settings) as world:
+        yield world
+
+
+@pytest.fixture
+def giving(world):
+    giving = Giving(world)
+    world.start("telegram-bot", "second-bot")
+    return giving
+
+
+def test_each_gift_is_paid_once_despite_faults_and_kills(world, giving):
+    giving.add_finishers(GIFTS)
+    dice = random.Random(SEED)
+    for fault in FAULTS:
+        world.control("POST", "/faults", {"target": "telegram", "path": "/sendGift", "seed": SEED, **fault})
+    deadline, next_kill = time.monotonic() + 300 + 2 * GIFTS, 0
+    while not giving.is_settled():
+        assert (
+            time.monotonic() <= deadline
+        ), f"not settled (SEED={SEED}): {world.sql('select state, count(*) from telegram.gift_calls group by 1')}"
+        if giving.count("rewards.purchases", "state = 'asked'") < 50:
+            with contextlib.suppress(Failed, OSError, http.client.HTTPException):  # rewards may be away
+                giving.give()
+        if time.monotonic() > next_kill and giving.count("telegram.gift_calls", "state in ('waiting', 'asked')"):
+            world.kill_and_restart(PROCESSES[world.kills % len(PROCESSES)])
+            next_kill = time.monotonic() + dice.uniform(2, 6)
+        world.sql(
+            "update telegram.gift_calls set asked_at = asked_at - %s::interval"
+            " where state = 'unknown' and asked_at > now() - interval '10 min'",
+            MOVED,
+        )
+        wait(0.2)
+    for process in PROCESSES:
+        world.wait_ready(process)
+    hits = {
+        rule["kind"]: rule["hits"]
+        for rule in world.control("DELETE", "/faults")["removed"]
+        if rule["kind"] != "latency"
+    }
+    spent = giving.assert_paid_once()
+    took = "extract(epoch from settled_at - asked_at)"
+    (found,) = world.sql(
+        f"select max({took} - case when {took} > 600 then extract(epoch from %s::interval) else 0 end)"
+        " from telegram.gift_calls where state = 'done'",
+        MOVED,
+    )[0]
+    absent, soonest = world.sql(f"select count(*), min({took}) from telegram.gift_calls where state = 'not_done'")[0]
+    print(
+        f"{GIFTS} gifts received = done = {spent} Stars, after {world.kills} kills and these faults (SEED={SEED}):"
+        f" {hits}\n"
+        f"paid calls were settled within {found:.1f} s; {absent} unpaid ones after {soonest or 0:.0f} s or more",
+        flush=True,
+    )
+    assert found <= 60
+    assert absent
+    assert soonest >= 900
+
+
+def test_price_change_during_the_call_is_booked(world, giving):
+    world.control("PUT", f"/telegram/gifts/{GIFT}", {"stars_at_purchase": 20})
+    giving.add_finishers(1)
+    giving.give()
+    eventually(
+        60,
+        "the purchase has the price that was paid",
+        lambda: giving.count("rewards.purchases", "state = 'done' and stars = 20"),
+    )
+    world.control("PUT", f"/telegram/gifts/{GIFT}", {"stars": PRICE})
+
+
+def test_rule_stops_after_a_call_with_unknown_outcome(world, giving):
+    author, rule = world.gateway("POST", "/v1/users", {"email": "author@example.org"})["id"], str(uuid.uuid4())
+    world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": 5})
+    limits = {
+        "occasion": "certificate",
+        "gift_id": GIFT,
+        "stars_from": PRICE,
+        "stars_to": PRICE,
+        "stars_a_day": 500,
+        "stars_in_all": 500,
+    }
+    world.gateway("PUT", f"/v1/gifts/rules/{rule}", limits)
+    world.control("POST", "/faults", {"target": "telegram", "path": "/sendGift", "kind": "drop_after", "share": 1})
+    giving.add_finishers(20)
+    world.sql("update rewards.gift_rules set asks_first = false, author_id = %s", author)
+    world.control("PUT", "/telegram/gifts/1", {})  # a change of the list wakes the planner
+    eventually(90, "the rule stops", lambda: giving.count("rewards.gift_rules", "stopped_by = 'unknown'"))
+    eventually(60, "its call is settled", lambda: not giving.count("rewards.purchases", f"state in {OPEN}"))
+    took, calls = world.sql(
+        "select extract(epoch from max(r.changed_at) - min(c.asked_at)), count(*) from rewards.gift_rules r"
+        " join rewards.purchases p using (rule_id) join telegram.gift_calls c using (purchase_id)"
+    )[0]
+    print(f"a rule with 20 students before it stopped {took:.2f} s after its first call, with {calls} made", flush=True)
+    assert took <= 5
+    assert calls == 1
+
+
+def test_new_gift_is_noticed_within_a_second(world, giving):
+    took = []
+    for gift in range(2, 12):
+        world.control("PUT", f"/telegram/gifts/{gift}", {})
+        began = time.monotonic()
+        eventually(
+            90,
+            "rewards knows the gift",
+            lambda: world.sql("select 1 from rewards.sightings where gift_id = %s and is_new", str(gift)),
+            0.02,
+        )
+        took.append(time.monotonic() - began)
+    print(f"with a poll each {POLL} s, rewards knew each of ten new gifts within {max(took):.2f} s of its coming")
+    assert max(took) <= 1 + POLL, "the goal is a second after the poll"

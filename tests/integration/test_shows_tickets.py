@@ -1,0 +1,92 @@
+"""200 people pay for one to three tickets, four at a time, with two instances of box-office. From billing's word
+"paid" to tickets that can be read it takes at most 2 s for 95 %. Then one order can't be worked on, so that each
+event about its buyer fails: the sweep brings the buyer's other tickets within a minute, and the fault counts that
+order alone. BUYERS sets another size. A build with sanitizers prints the times and does not judge them."""
+import os
+import time
+
+import pytest
+
+from support.background import in_background
+from support.box_office import add_person, add_show, order, pay
+from support.programs import is_sanitized
+from support.purchases import side_by_side
+from support.school import School
+from support.tickets import assert_level, notices
+from support.world import World, eventually
+
+pytestmark = [pytest.mark.long("shows"), pytest.mark.optimised, pytest.mark.timeout(15 * 60)]
+
+BUYERS = int(os.environ.get("BUYERS", 200))
+
+
+def seconds_to_tickets(school, show):
+    """For each order, from `paid_at` until another connection has seen its tickets."""
+    world, people = school.world, [add_person(school) for _ in range(BUYERS)]
+    orders = [order(person, show, quantity=1 + n % 3) for n, person in enumerate(people)]
+    bank = in_background(side_by_side, 4, lambda one: pay(school, one), orders)
+    seconds = {}
+
+    def all_are_seen():
+        for one, took in world.sql(
+            "select order_id, date_part('epoch', clock_timestamp() - paid_at) from billing.orders o"
+            " where exists (select from tickets.tickets t where t.order_id = o.order_id)"
+        ):
+            seconds.setdefault(one, took)
+        return len(seconds) == BUYERS
+
+    eventually(600, "all have their tickets", all_are_seen)
+    bank.result(300)
+    assert_level(world)
+    return sorted(seconds.values())
+
+
+def beside_a_broken_order(school, show):
+    """Returns how many seconds the sweep took."""
+    world, person = school.world, add_person(school)
+    orders = [order(person, show)]
+    world.sql("alter table tickets.tickets add constraint broken check (order_id <> %s)", orders[0])
+    for _ in range(4):
+        pay(school, orders[-1])
+        orders.append(order(person, show))
+    pay(school, orders[-1])
+    began = time.monotonic()
+    eventually(
+        60,
+        "the sweep has made the other tickets",
+        lambda: world.sql("select count(*) from tickets.tickets where order_id = any(%s::uuid[])", orders) == [(4,)],
+    )
+    took = time.monotonic() - began
+
+    def faults():
+        return world.sql("select n from accounts.v_faults where kind = 'tickets_missing'")
+
+    world.sql("update billing.orders set begins_at = begins_at - interval '1 minute'")
+    assert faults() == [(1,)], f"the fault counts {faults()}"
+    world.sql("alter table tickets.tickets drop constraint broken")
+    eventually(60, "the last order has its ticket, and the fault is over", lambda: not faults())
+    return took
+
+
+def test_tickets_are_issued_promptly_even_beside_a_failing_order():
+    with World("shows_tickets") as world:
+        school = School(world, daemons=("box-office", "billing"))
+        world.start("box-office", "second-box-office", APP_URL=world.gateway_url)
+        show = add_show(school)
+        seconds = seconds_to_tickets(school, show)
+        p95 = seconds[int(0.95 * (len(seconds) - 1))]
+        print(
+            f"{len(seconds)} orders, from paid to tickets: median {seconds[len(seconds) // 2]:.2f} s,"
+            f" p95 {p95:.2f} s, at most {seconds[-1]:.2f} s"
+        )
+        print(f"beside an order that fails, the sweep took {beside_a_broken_order(school, show):.1f} s")
+        assert_level(world)
+        eventually(
+            60,
+            "each order is told of",
+            lambda: len({fact for _, fact, _ in notices(world, "tickets/%/made/%")}) == BUYERS + 5,
+        )
+        assert len(notices(world, "tickets/%/made/%")) == BUYERS + 5, "an order was told of twice"
+        world.assert_no_surprises()
+        if not is_sanitized("box-office"):
+            assert p95 <= 2, "the goal is 2 s"

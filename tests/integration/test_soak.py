@@ -1,0 +1,254 @@
+"""All that people do, mixed, for SOAK_MINUTES (60): they pass lessons, read pages, write to the bot, buy and give
+back, take tickets, watch a live lesson, join a closed channel and plan posts. In the end every daemon is at most 5 %
+larger than after the first ten minutes, in which it has done all of it once."""
+import itertools
+import os
+import random
+import threading
+import time
+
+import pytest
+
+from support import channels as tg
+from support.background import in_background
+from support.box_office import add_person, add_show, buy as buy_ticket
+from support.club import Club
+from support.media import Encoder, Media
+from support.phone import OFFSET, link_account
+from support.publisher import add_post
+from support.purchases import Market
+from support.school import School
+from support.stage import add_live_show, stream_address
+from support.viewers import crowd, together
+from support.world import COURSE, World, eventually, free_port, services
+
+pytestmark = [pytest.mark.long("soak"), pytest.mark.optimised]
+
+MINUTES, MOST = float(os.environ.get("SOAK_MINUTES", "60")), 0.05
+SETTLED = min(10, MINUTES / 2)  # minutes until it is as large as it gets
+MEASURED_EVERY = 5  # seconds
+PAGES = (
+    "/admin",
+    "/admin/students",
+    "/admin/grants",
+    "/admin/numbers",
+    "/admin/sales",
+    f"/admin/courses/{COURSE}",
+    "/admin/trouble",
+    "/admin/events",
+    "/admin/posts",
+    "/admin/posts/results",
+    "/admin/channels",
+)
+
+
+def memory(process):
+    """MB that are the process's own."""
+    with open(f"/proc/{process.pid}/status", encoding="ascii") as status:
+        return next(int(line.split()[1]) for line in status if line.startswith("RssAnon")) / 1024
+
+
+def kept(sizes, minutes):
+    """What was not given back by then: the least of the three minutes before."""
+    end = round(minutes * 60 / MEASURED_EVERY)
+    return min(sizes[max(0, end - 180 // MEASURED_EVERY) : end])
+
+
+class Load:
+    """What is done again and again, each thing in a thread of its own."""
+
+    def __init__(self):
+        self.is_over, self.faults, self.counts, self.threads = threading.Event(), [], {}, []
+
+    def every(self, seconds, name, steps):
+        """`steps` yields after each one."""
+
+        def run():
+            try:
+                for _ in steps:
+                    self.counts[name] = self.counts.get(name, 0) + 1
+                    if self.is_over.wait(seconds):
+                        break
+            except Exception as why:  # the main thread raises it
+                self.faults.append(why)
+            finally:
+                steps.close()  # ends the encoder
+
+        self.threads.append(in_background(run))
+
+    def end(self):
+        self.is_over.set()
+        for thread in self.threads:
+            thread.result(300)
+
+
+def go_on(world, minutes, activities):
+    """{daemon: MB, every few seconds} while people do all that for so long."""
+    load, sizes = Load(), {name: [] for name in world.processes if name in services.daemons()}
+    for seconds, name, steps in activities:
+        load.every(seconds, name, steps)
+    ends_at = time.monotonic() + minutes * 60
+    try:
+        while time.monotonic() < ends_at and not load.faults:
+            for name, one in sizes.items():
+                one.append(memory(world.processes[name]))
+            if len(one) * MEASURED_EVERY % 600 == 0:
+                print(
+                    f"after {len(one) * MEASURED_EVERY // 60} minutes: "
+                    + ", ".join(
+                        f"{name} {kept(some, len(some) * MEASURED_EVERY / 60):.1f} MB" for name, some in sizes.items()
+                    ),
+                    flush=True,
+                )
+            load.is_over.wait(MEASURED_EVERY)
+    finally:
+        load.end()
+    if load.faults:
+        raise load.faults[0]
+    print(", ".join(f"{count} {name}" for name, count in load.counts.items()), flush=True)
+    return sizes
+
+
+def take_tickets(school):
+    show = add_show(school, kinds=(("Партер", "0", None),))
+    while True:
+        yield buy_ticket(school, add_person(school), show)
+
+
+def watch_live(school):
+    """Twenty viewers, ten seconds a step."""
+    show = add_live_show(school, kinds=(("Эфир", "0", None),))
+    buy_ticket(school, add_person(school), show)
+    with Encoder(stream_address(school, show)):
+        eventually(
+            60, "the stream has a playlist", (school.media.folder / "hls" / show["show_id"] / "index.m3u8").exists
+        )
+        viewers = crowd(school, show, 20)
+        while True:
+            together(*(viewer.watch(10) for viewer in viewers))
+            assert not any(viewer.statuses[403] for viewer in viewers), "a viewer with a ticket was refused"
+            yield
+
+
+def join_and_lose(school):
+    club = Club(school)
+    while True:
+        person = add_person(school)
+        phone, order = tg.with_telegram(school, {"id": person.id}), club.give(person.email)
+        club.ask(phone)
+        eventually(120, "the buyer is let in", lambda: club.status(phone) == "member")
+        yield club.take_back(order)
+
+
+def write_posts(school):
+    chat, channel_id = tg.connect_channel(school, title="News")
+    for count in itertools.count(1):
+        add_post(school, [channel_id])
+        eventually(120, "the post is there once", lambda: len(tg.posts_in(school, chat)) == count)
+        yield
+
+
+@pytest.mark.timeout((MINUTES + 15) * 60)
+def test_memory_does_not_grow_under_mixed_load(monkeypatch):
+    # Freed memory that the sanitizer keeps is no growth of ours. Each thread keeps a megabyte, which a quiet daemon
+    # fills for an hour.
+    monkeypatch.setenv(
+        "ASAN_OPTIONS", os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=0:thread_local_quarantine_size_kb=0"
+    )
+    with World("soak") as world:
+        world.gateway_url = f"http://127.0.0.1:{free_port()}"
+        school = School.around(world)
+        school.media = Media(world)
+        world.start_all(web_gateway={"APP_URL": world.gateway_url, **school.media.for_gateway})
+        for daemon in services.daemons():
+            if daemon not in world.processes:
+                world.start(daemon, **(school.media.for_stage if daemon == "stage" else {}))
+        lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]
+        world.attach(lessons)
+        students = world.enrol(100)
+        for student in students:
+            link_account(world, *student)
+        market = Market(world, buyers=60, products=20)
+        author = school.seller = world.visitor("author@example.org")
+        readers = [world.visitor(f"student.{student}@example.org") for student, _ in students[:10]]
+        passed = []
+
+        def study():
+            for lesson, (student, _) in itertools.product(lessons, students):
+                world.pass_lesson(student, lesson)
+                passed.append((student, lesson))
+                yield
+
+        def read():
+            while True:
+                yield random.choice(readers).get(
+                    random.choice(
+                        (
+                            "/dashboard",
+                            "/profile",
+                            "/shop",
+                            "/status",
+                            "/certificates",
+                            f"/lessons/{random.choice(lessons)}",
+                        )
+                    )
+                )
+
+        def teach():
+            for page in itertools.cycle(PAGES):
+                yield author.get(page)
+
+        def write():
+            while True:
+                yield world.control(
+                    "POST",
+                    "/telegram/send-many",
+                    {"users": [student + OFFSET for student, _ in random.sample(students, 2)], "text": "/start"},
+                )
+
+        def buy():
+            for number, (product, buyer) in enumerate(itertools.product(market.products, market.buyers)):
+                order = market.order(buyer, product)
+                market.until_paid(order)
+                if number % 2:
+                    market.give_back(order, market.orders[order][1])
+                yield
+
+        activities = (
+            (1, "lessons passed", study()),
+            (0.25, "pages read by students", read()),
+            (1, "by the author", teach()),
+            (1, "messages to the bot", write()),
+            (3, "purchases", buy()),
+            (5, "tickets", take_tickets(school)),
+            (0, "times ten seconds of a live lesson", watch_live(school)),
+            (10, "members of a channel", join_and_lose(school)),
+            (10, "posts", write_posts(school)),
+        )
+        too_much = []
+        for name, sizes in go_on(world, MINUTES, activities).items():
+            settled, now = kept(sizes, SETTLED), kept(sizes, MINUTES)
+            print(f"{name:<17} {settled:6.1f} MB after {SETTLED:g} minutes, {now:.1f} after {MINUTES:g}", flush=True)
+            if now > settled * (1 + MOST):
+                too_much.append(name)
+        assert not too_much, f"memory grows: {', '.join(too_much)}"
+        eventually(
+            120,
+            "each passed lesson is open",
+            lambda: set(passed)
+            <= set(
+                world.sql(
+                    "select u.stepik_user_id, g.lesson_id from access.v_grants g"
+                    " join accounts.v_users u using (user_id) where g.state = 'confirmed'"
+                )
+            ),
+        )
+        market.assert_settled(
+            free=[
+                order
+                for order, in world.sql(
+                    "select order_id::text from billing.orders where product_id <> all (%s::uuid[])", market.products
+                )
+            ]
+        )
+    print(f"{MINUTES:g} minutes of all that people do: nobody's memory grows by more than {MOST:.0%}")

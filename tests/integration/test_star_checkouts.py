@@ -1,0 +1,117 @@
+"""2,000 people write to the bot at once and are answered as slowly as Telegram wants it, and meanwhile 200 pay with
+Stars: 99 of 100 have the bot's word within two seconds."""
+import datetime
+import uuid
+
+import pytest
+
+from support.phone import OFFSET, enrol_by_hand
+from support.world import BOT_TOKEN, World, call, eventually, wait
+
+pytestmark = [pytest.mark.long("telegram"), pytest.mark.optimised, pytest.mark.timeout(10 * 60)]
+
+PEOPLE, BUYERS, SECONDS = 2000, 200, 2.0
+
+
+def orders(world, buyers):
+    """{Telegram id: link of an invoice}, as billing would have wanted them."""
+    seller, product, account = (str(uuid.uuid4()) for _ in range(3))
+    world.sql("insert into billing.sellers (seller_id, name) values (%s, 'School')", seller)
+    world.sql(
+        "insert into billing.products (product_id, seller_id, title, term) values (%s, %s, 'Drawing', 'forever')",
+        product,
+        seller,
+    )
+    world.sql(
+        "insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits,"
+        " notice_token) "
+        "values (%s, %s, 'stars', '{}', '{XTR}', '30 min', 'x')",
+        account,
+        seller,
+    )
+    world.sql(
+        "insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents,"
+        " currency, full_price, total, "
+        "expires_at) select gen_random_uuid(), %s, %s, id, '', 'Drawing', 'forever', '[]', 'XTR', 250, 250,"
+        " now() + interval '1 hour' "
+        "from accounts.users where telegram_id = any (%s)",
+        seller,
+        product,
+        buyers,
+    )
+    world.sql(
+        "insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key) "
+        "select gen_random_uuid(), order_id, %s, 'XTR', 250, 'open', order_id from billing.orders",
+        account,
+    )
+    wanted = world.sql(
+        "select u.telegram_id, p.payment_id::text from billing.payments p join billing.orders o using (order_id) "
+        "join accounts.users u on u.id = o.user_id"
+    )
+    return {person: invoice(world, payment) for person, payment in wanted}
+
+
+def invoice(world, payment):
+    status, answer = call(
+        world.sandbox_url,
+        "POST",
+        f"/bot{BOT_TOKEN}/createInvoiceLink",
+        {
+            "title": "Drawing",
+            "description": "Drawing",
+            "payload": payment,
+            "currency": "XTR",
+            "prices": [{"label": "Drawing", "amount": 250}],
+        },
+    )
+    assert status == 200, f"no invoice: {answer}"
+    return answer["result"]
+
+
+def seconds_of(checkout):
+    assert checkout["state"] == "paid", f"somebody could not pay: {checkout}"
+    asked, answered = (
+        datetime.datetime.fromisoformat(checkout[at].replace("Z", "+00:00")) for at in ("at", "answered_at")
+    )
+    return (answered - asked).total_seconds()
+
+
+def test_checkouts_are_confirmed_while_the_bot_is_busy():
+    with World("star_checkouts") as world:
+        world.start("sandbox")
+        world.start("web-gateway")
+        world.start("telegram-bot")
+        students = world.control("POST", "/students", {"count": PEOPLE})["students"]
+        enrol_by_hand(world, [s["user"] for s in students])
+        people = [s["user"] + OFFSET for s in students]
+        links = orders(world, people[:BUYERS])
+
+        world.control("POST", "/telegram/send-many", {"users": people, "text": "/courses"})
+        begun = []
+        for person, link in links.items():
+            begun.append(world.control("POST", "/telegram/pay", {"user": person, "invoice": link})["checkout"])
+            wait(0.05)
+        still = world.sql(
+            "select (select count(*) from telegram.updates where handled_at is null)"
+            " + (select count(*) from telegram.messages where state = 'waiting')"
+        )[0][0]
+        assert still >= PEOPLE / 4, f"the bot was not busy: only {still} people waited"
+        took = sorted(seconds_of(eventually(12, "an answer", lambda one=one: answered(world, one))) for one in begun)
+        eventually(
+            30,
+            "each payment is written down once",
+            lambda: world.sql("select count(*) from telegram.star_payments")[0][0] == BUYERS,
+        )
+        p99 = took[int(len(took) * 0.99) - 1]
+        assert p99 <= SECONDS, f"99 of 100 waited up to {p99:.2f} s"
+        world.assert_no_surprises()
+        print(
+            f"{BUYERS} payments while {still} people waited: half within {took[len(took) // 2] * 1000:.0f} ms,"
+            " 99 of 100 within "
+            f"{p99 * 1000:.0f} ms, all within {took[-1] * 1000:.0f} ms"
+        )
+
+
+def answered(world, checkout):
+    now = world.control("GET", f"/telegram/checkouts/{checkout}")
+    return now if now["state"] != "asked" else None

@@ -1,0 +1,104 @@
+"""20 workers, 10,000 tasks: workers die with tasks in their hands, come back late, say things twice or differently,
+and the daemon is killed again and again. Each task has exactly one accepted result. The seed is printed; FAULT_SEED
+repeats it."""
+import os
+import random
+import threading
+import time
+import uuid
+
+import pytest
+
+from support.work import Workshop
+from support.world import World, wait
+
+pytestmark = [pytest.mark.long("faults"), pytest.mark.timeout(25 * 60)]
+
+WORKERS, KILLS = 20, 10
+TASKS = int(os.environ.get("TASKS", "10000"))
+seed = int(os.environ.get("FAULT_SEED", time.time_ns() % 1_000_000))
+
+
+class Worker(threading.Thread):
+    def __init__(self, shop, number, results, deaths):
+        super().__init__(daemon=True)
+        self.shop, self.results, self.deaths = shop, results, deaths
+        self.key, self.rng = shop.worker(f"worker {number}"), random.Random(seed * 100 + number)
+        self.late, self.fault = [], None
+
+    def run(self):
+        try:
+            deadline = time.monotonic() + 1200
+            while len(self.results) < TASKS:
+                assert time.monotonic() < deadline, f"only {len(self.results)} tasks are done"
+                self.work()
+        except Exception as why:  # the main thread raises it
+            self.fault = why
+
+    def work(self):
+        _, given = self.shop.ask(self.key, "POST", "/v1/tasks/lease", {"most": 5, "wait": 1})
+        for task in given["tasks"]:
+            fate = self.rng.random()
+            if fate < 0.02:  # dies; another one begins under this key and knows of nothing
+                self.deaths.append(1)
+                return
+            if fate < 0.04:
+                self.late.append((time.monotonic() + self.rng.uniform(4, 9), task))
+            elif fate < 0.06:
+                self.say(task, "fail", {"reason": "no access"})
+            else:
+                self.complete(task)
+        now = time.monotonic()
+        for _, task in [one for one in self.late if one[0] <= now]:
+            self.complete(task)
+        self.late = [one for one in self.late if one[0] > now]
+
+    def say(self, task, what, said):
+        return self.shop.ask(
+            self.key, "POST", f"/v1/tasks/{task['task_id']}/{what}", {"token": task["token"], **said}, expect=(200, 409)
+        )[0]
+
+    def complete(self, task):
+        result = str(uuid.uuid4())
+        if self.say(task, "complete", {"result": result}) == 409:  # too late
+            return
+        assert (
+            self.results.setdefault(task["task_id"], result) == result
+        ), f"task {task['task_id']} has two accepted results"
+        if self.rng.random() < 0.05:
+            again, other = self.say(task, "complete", {"result": result}), self.say(
+                task, "complete", {"result": "another"}
+            )
+            assert (again, other) == (200, 409), f"the same result again: {again}, another one: {other}"
+
+
+def test_each_task_has_one_accepted_result():
+    print(f"FAULT_SEED={seed}", flush=True)
+    with World("long_task_workers") as world:
+        shop = Workshop(world)
+        world.sql(
+            "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)"
+            " select gen_random_uuid(), %s, gen_random_uuid(), gen_random_uuid(), '2026-01-01'"
+            " from generate_series(1, %s)",
+            shop.package,
+            TASKS,
+        )
+        results, deaths, rng = {}, [], random.Random(seed)
+        workers = [Worker(shop, number, results, deaths) for number in range(WORKERS)]
+        began = time.monotonic()
+        for one in workers:
+            one.start()
+        while any(one.is_alive() for one in workers) and not any(one.fault for one in workers):
+            wait(rng.uniform(1, 4))
+            if world.kills < KILLS:
+                world.kill_and_restart("fulfilment")
+        for one in workers:
+            if one.fault:
+                raise one.fault
+        shop.assert_settled(results)
+        late = world.sql("select count(*) from accounts.audit_log where what = 'task.refuse_result'")[0][0]
+        print(
+            f"{TASKS} tasks in {time.monotonic() - began:.0f} s: {len(deaths)} workers died,"
+            f" the daemon was killed {world.kills} times, {late} results"
+            " were refused; each task has one"
+        )

@@ -1,0 +1,94 @@
+"""telegram-bot is killed again and again while 2,000 messages come in and 500 videos open, and a part of Telegram's
+answers gets lost. Every message is answered once and every opened video told once; where something came twice, the
+ledger says that nobody could know, and it does not come a third time."""
+import os
+import random
+from collections import Counter
+
+import pytest
+
+from support.phone import OFFSET, link_account
+from support.world import World, eventually, wait
+
+pytestmark = [pytest.mark.long("telegram"), pytest.mark.timeout(20 * 60)]
+
+STUDENTS, ROUNDS, KILLS, FASTER = 500, 4, 6, 20
+
+
+def test_each_message_is_delivered_once_despite_kills():
+    seed = int(os.environ.get("FAULT_SEED", random.randrange(1 << 30)))
+    print(f"FAULT_SEED={seed}", flush=True)
+    rng = random.Random(seed)
+    limits = {"TELEGRAM_MESSAGES_PER_SECOND": str(30 * FASTER), "TELEGRAM_CHAT_MESSAGES_PER_SECOND": str(FASTER)}
+    with World("telegram_kills", extra_env={"telegram-bot": limits}) as world:
+        world.start_all()
+        world.control("PUT", "/settings", {"telegram_time_scale": FASTER})
+        lessons = [l for l, steps in world.connect_course() if steps > 0]
+        world.attach(lessons[:1])
+        students = world.control("POST", "/students", {"count": STUDENTS})["students"]
+        people = [s["user"] + OFFSET for s in students]
+        for s in students:
+            made = world.gateway("POST", "/v1/users", {"email": s["email"], "stepik_user_id": s["user"]})["id"]
+            link_account(world, s["user"], made)
+        eventually(
+            60,
+            "everybody is a student of the course",
+            lambda: world.sql("select count(*) from learning.v_enrolments")[0][0] >= STUDENTS,
+        )
+
+        world.start("telegram-bot")
+        world.control("POST", "/telegram/send-many", {"users": people, "text": "/help"})
+        eventually(120, "everybody has an answer", lambda: answered(world) >= STUDENTS)
+        world.control("POST", "/faults", {"target": "telegram", "kind": "drop_after", "share": 0.05, "seed": seed})
+        world.control("POST", "/faults", {"target": "telegram", "kind": "status_500", "share": 0.05, "seed": seed})
+        world.control("POST", "/pass-many", {"users": [s["user"] for s in students], "lessons": lessons[:1]})
+        for _ in range(ROUNDS):
+            world.control("POST", "/telegram/send-many", {"users": people, "text": "/help"})
+        for _ in range(KILLS):
+            wait(rng.uniform(0.5, 4))
+            world.kill_and_restart("telegram-bot")
+        world.wait_ready("telegram-bot")
+
+        eventually(240, "every message is answered", lambda: answered(world) == STUDENTS * (ROUNDS + 1))
+        eventually(240, "every video is told", lambda: told(world) == STUDENTS)
+        eventually(
+            60,
+            "nothing waits to be sent",
+            lambda: not world.sql("select 1 from telegram.messages where state in ('waiting', 'sending') limit 1"),
+        )
+        world.control("DELETE", "/faults")
+        check_against_telegram(world)
+        world.assert_no_surprises()
+        unsure = world.sql("select count(*) from telegram.messages where unsure_at is not null")[0][0]
+        print(
+            f"{STUDENTS * (ROUNDS + 1)} answers, {STUDENTS} notices, {world.kills} kills;"
+            f" of {unsure} messages nobody could know"
+        )
+
+
+def answered(world):
+    return world.sql("select count(*) from telegram.messages where state in ('sent', 'unsure') and lane = 0")[0][0]
+
+
+def told(world):
+    return world.sql(
+        "select count(*) from telegram.notices where told_at is not null or (state = 'failed'"
+        " and unsure_at is not null)"
+    )[0][0]
+
+
+def check_against_telegram(world):
+    """What arrived on the phones is what the ledger says; what came twice is marked there."""
+    ours = dict(world.sql("select chat_id, count(*) from telegram.messages where state = 'sent' group by 1"))
+    unsure = {chat for chat, in world.sql("select chat_id from telegram.messages where unsure_at is not null")}
+    ledger = world.control("GET", "/telegram/ledger")
+    theirs = Counter(e["chat"] for e in ledger["entries"] if e["deed"] == "sent")
+    often = dict(world.sql("select chat_id, count(*) from telegram.messages group by 1"))
+    tired = [chat for chat in theirs if theirs[chat] > 2 * often[chat]]
+    assert not tired, f"something came a third time in {len(tired)} chats, e.g. {tired[:3]}"
+    lost = [chat for chat in ours if theirs[chat] < ours[chat]]
+    doubled = [chat for chat in ours if theirs[chat] > ours[chat] and chat not in unsure]
+    assert (
+        not lost and not doubled
+    ), f"lost in {len(lost)} chats, e.g. {lost[:3]}; twice without a mark in {len(doubled)}, e.g. {doubled[:3]}"
+    assert not ledger["refused"], f"Telegram refused {ledger['refused']} messages: the limits were not kept"

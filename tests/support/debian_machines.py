@@ -1,0 +1,118 @@
+"""Bare Debian machines with systemd, in containers, for the tests of the packages."""
+import contextlib
+import os
+import pathlib
+import tempfile
+
+from support.external import attempt, require_docker, run
+from support.programs import all_programs
+from support.world import COURSE, ROOT, eventually
+
+SETTINGS = "/etc/coursegate/coursegate.env"
+SANDBOX = "http://127.0.0.1:8090"
+APT_INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get install -y -qq"
+# SYS_PTRACE lets root read the environment of other users' processes, as on a real machine.
+CONTAINER_OPTIONS = """
+    --cap-add SYS_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+    --cgroupns=host -v /sys/fs/cgroup:/sys/fs/cgroup:rw --tmpfs /run:exec --tmpfs /tmp""".split()
+ALL_READY = rf"""
+    sed -n "s/^ADMIN_PORT_\(.*\)=/\1 /p" {SETTINGS} | tr A-Z_ a-z- | while read -r daemon port; do
+      [ ! -x "/usr/lib/coursegate/$daemon" ] || ADMIN_PORT=$port coursegate-ctl ready || exit 1
+    done"""
+
+
+class DebianMachine:
+    """Its commands are shell scripts that run as root."""
+
+    def __init__(self, name):
+        self.name, self.container = name, f"{name}-{os.getpid()}"
+
+    def boot(self, debian_packages):
+        dockerfile = f"""FROM debian:bookworm-slim
+            RUN apt-get update && {APT_INSTALL} --no-install-recommends systemd systemd-sysv dbus curl {debian_packages}
+            CMD ["/lib/systemd/systemd"]"""
+        image = "coursegate-machine"
+        run("docker", "build", "-t", image, "-", input=dockerfile)
+        run("docker", "run", "-d", "--name", self.container, "--hostname", self.name, *CONTAINER_OPTIONS, image)
+        self.wait_for("systemctl is-system-running", 30)
+
+    def run(self, script, **options):
+        return run("docker", "exec", "-i", self.container, "sh", "-c", script, **options)
+
+    def attempt(self, script):
+        return attempt("docker", "exec", self.container, "sh", "-c", script, timeout=120)
+
+    def wait_for(self, script, seconds=60):
+        eventually(seconds, f"on {self.name}: {script}", lambda: self.attempt(script).returncode == 0, every=0.5)
+
+    def wait_ready(self, seconds=60):
+        self.wait_for(ALL_READY, seconds)
+
+    def reboot(self):
+        run("docker", "restart", "-t", 30, self.container)
+
+    def address(self):
+        return run("docker", "inspect", "-f", "{{.NetworkSettings.IPAddress}}", self.container)
+
+    def upload(self, source, target):
+        run("docker", "cp", source, f"{self.container}:{target}")
+
+    def setting(self, name):
+        value = self.run(f"sed -n 's/^{name}=//p' {SETTINGS}")
+        assert value, f"{name} is not set"
+        return value
+
+    def add_settings(self, **settings):
+        self.run(f"cat >>{SETTINGS}", input="".join(f"{name}={value}\n" for name, value in settings.items()))
+
+    def install(self, arguments="/root/coursegate_*.deb"):
+        self.run(f"apt-get update -qq && {APT_INSTALL} {arguments}")
+
+    def start_sandbox(self):
+        self.run(f"{APT_INSTALL} /root/coursegate-sandbox_*.deb")
+        self.run("systemd-run -q --setenv=PORT=8090 /usr/lib/coursegate/sandbox")
+
+    def set_up(self):
+        """Connects the sandbox's course and starts the daemons. Returns the output of `setup`."""
+        output = self.run(
+            "STEPIK_CLIENT_ID=sandbox-client STEPIK_CLIENT_SECRET=sandbox-secret"
+            " BOOMSTREAM_API_KEY=sandbox-key BOOMSTREAM_SUBSCRIPTION=SBXGROUP"
+            f" coursegate-ctl setup --yes --admin olga@example.org --course {COURSE}"
+            f" --set STEPIK_URL={SANDBOX} --set BOOMSTREAM_URL={SANDBOX}"
+            " --set STEPIK_REQUESTS_PER_SECOND=20 --set STEPIK_SWEEP_SECONDS=2"
+        )
+        self.run("systemctl start coursegate.target")
+        return output
+
+    def assert_videos_open(self):
+        assert "videos opened" in self.run(f"SANDBOX_URL={SANDBOX} coursegate-ctl demo").splitlines()[-1]
+
+
+@contextlib.contextmanager
+def debian_machines():
+    """Yields a function that boots a machine. A failure prints the end of each machine's journal.
+
+    Our packages are in each machine's /root: those in COURSEGATE_PACKAGES, or new ones of the built programs."""
+    require_docker()
+    machines = []
+    with tempfile.TemporaryDirectory() as folder:
+        packages = ROOT / os.environ.get("COURSEGATE_PACKAGES", pathlib.Path(folder, "packages"))
+        if not packages.is_dir():
+            run("deploy/package/make", all_programs(), packages)
+
+        def boot(name, debian_packages=""):
+            machine = DebianMachine(name)
+            machines.append(machine)
+            machine.boot(debian_packages)
+            machine.upload(f"{packages}/.", "/root/")
+            return machine
+
+        try:
+            yield boot
+        except BaseException:
+            for machine in machines:
+                print(f"== {machine.name}\n{machine.attempt('journalctl --no-pager -n 60').stdout}")
+            raise
+        finally:
+            for machine in machines:
+                attempt("docker", "rm", "-fv", machine.container)
