@@ -1,4 +1,4 @@
-// The browser's part of tests/integration/long/shows_door. Prints its figures as JSON.
+// The browser's part of tests/integration/test_shows_door.py. Prints its figures as JSON.
 import assert from 'node:assert/strict';
 import { launch } from './browser.mjs';
 import { jsQR, looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';

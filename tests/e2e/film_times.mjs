@@ -1,4 +1,4 @@
-// For tests/integration/long/live_film: a camera that shows the time, and a viewer who reads the time from the played picture.
+// For tests/integration/test_live_film.py: a camera that shows the time, and a viewer who reads the time from the played picture.
 // Prints its figures as JSON.
 import { execFileSync } from 'node:child_process';
 import { flags } from './browser.mjs';

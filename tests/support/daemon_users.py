@@ -1,4 +1,4 @@
-"""A part of long/package. It runs as root on a machine where the package's daemons run under systemd, and needs nothing but Python.
+"""A part of integration/test_package.py. It runs as root on a machine where the package's daemons run under systemd, and needs nothing but Python.
 
 Each daemon has a user of its own and only its own secrets. A spy, who is one daemon's user, reads along while all daemons restart and the
 operator works, and catches no secret of the others. The spy runs outside the daemon's sandbox, so it sees more than a daemon would."""

@@ -1,4 +1,4 @@
-"""Tickets' codes and doors in a running school, for tests/e2e/shows_door.py and long/shows_door."""
+"""Tickets' codes and doors in a running school, for tests/e2e/shows/test_door.py and integration/test_shows_door.py."""
 import re
 import subprocess
 import urllib.request

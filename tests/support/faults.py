@@ -1,4 +1,4 @@
-"""Nothing lost, nothing twice: passes flow while daemons are killed and the other side fails. What else may break, long/game_day breaks.
+"""Nothing lost, nothing twice: passes flow while daemons are killed and the other side fails. What else may break, integration/test_game_day.py breaks.
 
 One function per kind of bad day; each ends with the same invariants (World.assert_settled). The seed is printed, and
 FAULT_SEED repeats a run: it decides who is killed when and which calls of the other side fail.

@@ -1,0 +1,230 @@
+"""From the pieces in the origin's folder to a recording that is watched, downloaded, put into a lesson and deleted. The
+pieces are made here, each in one colour; tests/integration/test_live_recording.py records real streams."""
+import itertools
+import os
+import subprocess
+import time
+import urllib.error
+import urllib.request
+
+from support.box_office import SELLER, add_person, buy, seller
+from support.recordings import await_recording, colours_of, download, files_of, pieces_of, recording_of
+from support.stage import add_live_show, go_live, token_of
+from support.tickets import notices
+from support.world import COURSE, eventually
+
+NAMES = {
+    (True, False, False): "red",
+    (False, True, False): "lime",
+    (False, False, True): "blue",
+    (True, True, True): "white",
+}
+
+
+def film(*scenes, size="320x180", has_sound=True):
+    """An FLV of (colour, seconds), with 10 frames and one keyframe a second."""
+    graph = "".join(f"color={colour}:{size}:10:{seconds}[s{n}];" for n, (colour, seconds) in enumerate(scenes))
+    graph += "".join(f"[s{n}]" for n in range(len(scenes))) + f"concat={len(scenes)}"
+    sound = ["-f", "lavfi", "-i", f"sine=d={sum(seconds for _, seconds in scenes)}"] if has_sound else []
+    return subprocess.run(
+        [
+            "ffmpeg",
+            "-v",
+            "error",
+            "-f",
+            "lavfi",
+            "-i",
+            graph,
+            *sound,
+            "-c:v",
+            "libx264",
+            "-preset",
+            "ultrafast",
+            "-g",
+            "10",
+            "-sc_threshold",
+            "0",
+            "-c:a",
+            "aac",
+            "-f",
+            "flv",
+            "pipe:1",
+        ],
+        capture_output=True,
+        check=True,
+    ).stdout
+
+
+def leave_piece(school, show, began, seconds, content):
+    draft = school.media.folder / "draft"
+    draft.write_bytes(content)
+    os.utime(draft, (began + seconds, began + seconds))
+    draft.rename(school.media.folder / "pieces" / f"{show['show_id']}-{began}.flv")
+
+
+def begin(school, show, state, at):
+    go_live(school, show, state)
+    school.world.sql(
+        "update stage.stream_states set at = to_timestamp(%s) where show_id = %s"
+        " and at = (select max(at) from stage.stream_states where show_id = %s)",
+        at,
+        show["show_id"],
+        show["show_id"],
+    )
+
+
+def scenes_of(video):
+    """[(colour, frames)]"""
+    names = (NAMES[tuple(part > 127 for part in colour)] for colour in colours_of(video))
+    return [(name, len(list(frames))) for name, frames in itertools.groupby(names)]
+
+
+def status_at_edge(school, show, token, file="index.m3u8"):
+    try:
+        return urllib.request.urlopen(
+            f"{school.media.edge_url}/media/{token}/{show['show_id']}/recording/{file}", timeout=60
+        ).status
+    except urllib.error.HTTPError as refusal:
+        return refusal.code
+
+
+def told_people(school, show):
+    fact = f"recording/{recording_of(school, show)['version']}"
+    eventually(
+        120,
+        "a holder is told, and the staff last",
+        lambda: notices(school.world, f"{fact}/staff") and notices(school.world, fact),
+    )
+    return [reader for reader, _, _ in notices(school.world, fact)]
+
+
+def join_pieces(school, show, then):
+    begin(school, show, "rehearsal", then - 60)
+    begin(school, show, "live", then + 2.5)
+    leave_piece(school, show, then - 50, 1, film(("red", 1)))
+    leave_piece(school, show, then, 7, film(("red", 3), ("lime", 4)))
+    leave_piece(school, show, then + 10, 1, b"")
+    leave_piece(school, show, then + 20, 1, film(("blue", 1), size="160x160", has_sound=False))
+    leave_piece(school, show, then + 30, 2, film(("white", 2))[:-100])
+    eventually(120, "the rehearsal's piece is deleted", lambda: len(pieces_of(school, show)) == 4)
+    begin(school, show, "over", then + 40)
+    made = await_recording(school, show, state="ready")
+    assert (made["seconds"], made["skipped"], made["encoded"]) == (7, 1, 1), made
+    video = download(seller(school), show)
+    scenes = scenes_of(video)
+    assert (
+        scenes[:2] == [("lime", 40), ("blue", 30)]
+        and scenes[2:] in ([("white", 19)], [("white", 20)])
+        and len(video) == made["bytes"]
+    ), scenes
+    eventually(
+        120,
+        "the download is in the audit log",
+        lambda: school.world.sql("select 1 from accounts.audit_log where what = 'stream.recording_download'"),
+    )
+    eventually(
+        120,
+        "one copy is left",
+        lambda: not pieces_of(school, show) and files_of(school, show) == [f"{made['version']}.mp4", "index.m3u8"],
+    )
+    return scenes
+
+
+def open_in_lesson(school, show, lesson):
+    """The browser has asked for the upload."""
+    world, code = school.world, await_recording(school, show, upload="done")["boom_media"]
+    student = school.enrol()
+    world.pass_lesson(student["user"], lesson)
+    eventually(
+        120,
+        "the video opens for who has passed the lesson",
+        lambda: world.sql(
+            "select 1 from access.grants where user_id = %s and boom_media = %s and state = 'confirmed'",
+            student["id"],
+            code,
+        ),
+    )
+
+    # By hand: the code is typed in.
+    world.gateway("PUT", f"/v1/courses/{COURSE}/lessons/{lesson}/media", {"parts": []})
+    seller(school).send(
+        f"/admin/events/{show['show_id']}/live/recording",
+        f"/admin/courses/{COURSE}/media/lesson",
+        lesson=str(lesson),
+        **{"video-0": code},
+    )
+    assert world.sql("select lesson_id from catalog.lesson_media where boom_media = %s", code) == [(lesson,)]
+
+    # As if the end of the upload had been lost: the second wish finds the file at Boomstream.
+    world.gateway("PUT", f"/v1/courses/{COURSE}/lessons/{lesson}/media", {"parts": []})
+    world.sql("update catalog.uploads set state = 'not_arrived' where show_id = %s", show["show_id"])
+    world.gateway("POST", f"/v1/courses/{COURSE}/uploads", {"show_id": show["show_id"], "lesson_id": lesson})
+    assert world.sql("select upload_url from catalog.uploads where show_id = %s", show["show_id"]) == [(None,)]
+    return code
+
+
+def join_anew(school, show, then, scenes):
+    school.world.sql(
+        "update stage.recordings set joined_until = to_timestamp(%s) where show_id = %s", then + 40, show["show_id"]
+    )
+    begin(school, show, "live", then + 50)
+    leave_piece(school, show, then + 50, 1, film(("lime", 1)))
+    go_live(school, show, "over")
+    await_recording(school, show, state="ready", seconds=8)
+    assert scenes_of(download(seller(school), show)) == [*scenes, ("lime", 10)]
+
+
+def expire(school, show, holder):
+    world, page = school.world, f"/admin/events/{show['show_id']}/live/recording"
+    world.sql(
+        "update stage.streams set ended_at = now() - interval '60 days' where show_id = %s;"
+        "update stage.recordings set delete_at = now() where show_id = %s",
+        show["show_id"],
+        show["show_id"],
+    )
+    assert "Срок вашего доступа к записи истёк" in holder.get(f"/live/{show['show_id']}")
+    eventually(120, "the author is warned", lambda: notices(world, f"recording_ends/{show['show_id']}/%"))
+    kept = "select round(extract(epoch from delete_at - now()) / 86400), state from stage.recordings where show_id = %s"
+    assert world.sql(kept, show["show_id"]) == [(7, "ready")]
+    seller(school).send(page, f"{page}/keep")
+    assert world.sql(kept, show["show_id"]) == [(90, "ready")]
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    assert colours_of(download(seller(school), show)) and f'href="/live/{show["show_id"]}"' not in seller(school).get(
+        page
+    )
+    world.sql(
+        "update stage.recordings set delete_at = now(), warned_at = now() - interval '7 days' where show_id = %s",
+        show["show_id"],
+    )
+    eventually(120, "the files are deleted", lambda: not files_of(school, show))
+    assert recording_of(school, show)["state"] == "deleted"
+
+
+def test_recording_is_joined_watched_put_into_a_lesson_and_deleted(school):
+    world, then, lesson = school.world, int(time.time()) - 200, school.lessons[-1]
+    show = add_live_show(school, kinds=(("С записью", "500", None), ("Без записи", "0", None)))
+    world.sql("update tickets.kinds set recording_days = 0 where kind_id = %s", show["kinds"][1]["kind_id"])
+    holder, other = add_person(school), add_person(school)
+    buy(school, holder, show)
+    buy(school, other, show, kind=1)
+    live_token = token_of(other, show)
+
+    scenes = join_pieces(school, show, then)
+    assert status_at_edge(school, show, live_token) == 403 and "Запись не входит в ваш доступ" in other.get(
+        f"/live/{show['show_id']}"
+    )
+    school.browse(
+        "live_recording.mjs",
+        show=show["show_id"],
+        lesson=str(lesson),
+        author=school.sign_in_link(SELLER),
+        viewer=school.sign_in_link(holder.email),
+    )
+    assert told_people(school, show) == [holder.id]
+
+    code = open_in_lesson(school, show, lesson)
+    join_anew(school, show, then, scenes)
+    assert told_people(school, show) == [holder.id]
+    expire(school, show, holder)
+    await_recording(school, show, upload="done", boom_media=code)
+    assert world.calls("boomstream", "/api/media/upload") == 1
