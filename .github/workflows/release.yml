@@ -18,8 +18,10 @@ jobs:
         run: |
           docker build -f deploy/docker/Dockerfile --target packages --output out .
           mv out/packages dist
+      - name: Install pytest
+        run: sudo apt-get update && sudo apt-get install -y python3-pytest python3-pytest-timeout python3-pytest-xdist python3-psycopg2
       - name: docker compose up, as a newcomer does it, out of the layers that were just built
-        run: tests/integration/compose
+        run: /usr/bin/python3 -m pytest --capture=no tests/integration/test_compose.py
       - name: From nothing to a first page, and from the release before and back
         env:
           GH_TOKEN: ${{ github.token }}

@@ -1,4 +1,4 @@
-// model_libraries.mjs SANDBOX: the makers' own clients ask the sandbox's model, for tests/integration/model_libraries.
+// model_libraries.mjs SANDBOX: the makers' own clients ask the sandbox's model, for tests/integration/test_client_libraries.py.
 import assert from 'node:assert/strict';
 import Anthropic from '@anthropic-ai/sdk';
 import OpenAI from 'openai';

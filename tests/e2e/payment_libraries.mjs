@@ -1,4 +1,4 @@
-// payment_libraries.mjs SANDBOX PORT: the shops of tests/integration/payment_libraries, one per library; PORT is for Crypto Pay's notices.
+// payment_libraries.mjs SANDBOX PORT: the shops of tests/integration/test_client_libraries.py, one per library; PORT is for Crypto Pay's notices.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,4 +1,4 @@
-// telegram_libraries.mjs SANDBOX: the bots of tests/integration/telegram_libraries, one per library.
+// telegram_libraries.mjs SANDBOX: the bots of tests/integration/test_client_libraries.py, one per library.
 import { webcrypto } from 'node:crypto';
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';

@@ -10,11 +10,14 @@ with the programs. Logs of a failed test stay in .local/log/<name>/.
 import collections
 import contextlib
 import errno
+import functools
+import hashlib
 import http.client
 import json
 import os
 import pathlib
 import random
+import select
 import shutil
 import signal
 import socket
@@ -120,11 +123,15 @@ def remove_queues(prefix):
 
 
 def wait(seconds):
-    """The one place where a test lets time pass: between two looks at a condition, and between two injected faults."""
-    with contextlib.suppress(TimeoutError):
-        import select
+    """The one place where a test lets time pass: between two polls of a condition, and between two injected faults."""
+    select.select([], [], [], seconds)
 
-        select.select([], [], [], seconds)
+
+@functools.cache
+def template_name(ctl):
+    """The migrations and queues are compiled into coursegate-ctl, so its bytes identify what `migrate` creates."""
+    with open(ctl, "rb") as file:
+        return "it_migrated_" + hashlib.file_digest(file, "sha1").hexdigest()[:16]
 
 
 def call(base, method, path, body=None, token=None, timeout=30, once=None):
@@ -155,12 +162,11 @@ def call(base, method, path, body=None, token=None, timeout=30, once=None):
 class World:
     running = []  # conftest.py sets `failed` in these when a test fails
 
-    def __init__(self, name, bin_dir=None, extra_env=None, wrap=None):
+    def __init__(self, name, bin_dir=None, extra_env=None):
         self.name = name
         self.bin = bin_dir and pathlib.Path(bin_dir)  # for the programs of another build
         self.failed = False
         self.extra_env = extra_env or {}
-        self.wrap = wrap or {}  # daemon -> extra environment for it alone (crash points)
         self.log_dir = ROOT / ".local" / "log" / name
         shutil.rmtree(self.log_dir, ignore_errors=True)
         self.log_dir.mkdir(parents=True)
@@ -181,37 +187,39 @@ class World:
 
     # ---- life cycle ------------------------------------------------------------------------------
     def __enter__(self):
-        # The first world of a build runs all migrations. The others begin with a copy of what that left, and with spare queues
-        # where there are some.
-        program = self.program("coursegate-ctl").stat()
-        migrated = f"it_migrated_{program.st_mtime_ns:x}"
-        self._spares = SpareQueues(tell_broker, migrated)
-        with self._server("postgres") as db, db.cursor() as server:
-            server.execute("select datname from pg_database where datname like 'it_migrated_%' order by oid desc")
-            known = [name for name, in server.fetchall()]
-            server.execute(
-                f'CREATE DATABASE "{self.database}"'
-                + (f' TEMPLATE "{migrated}" STRATEGY file_copy' if migrated in known else "")
-            )
-            if migrated in known and (spare := self._spares.take()):
-                self.prefix = spare
-                roles = ", ".join(
-                    services.role(daemon) for daemon in services.daemons()
-                )  # rights on a database are not copied with it
-                server.execute(
-                    f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC; GRANT CONNECT ON DATABASE "{self.database}" TO {roles}'
-                )
-            else:
-                self.ctl("migrate")
-            self._spares.begin(self.prefix)
-            if migrated not in known:
-                for old in known[4:]:
-                    server.execute(f'DROP DATABASE IF EXISTS "{old}"')
-                with contextlib.suppress(psycopg2.Error):  # another world was faster
-                    server.execute(f'CREATE DATABASE "{migrated}" TEMPLATE "{self.database}" STRATEGY file_copy')
+        template = template_name(self.program("coursegate-ctl"))
+        self._spares = SpareQueues(tell_broker, template)
+        is_copy = self._create_database(template)
+        if is_copy and (spare := self._spares.take()):
+            self.prefix = spare
+        elif is_copy:
+            self.ctl("migrate")  # declares the queues
+        self._spares.begin(self.prefix)
         self.keep_queues(self.place("broker", "admin"))
         World.running.append(self)
         return self
+
+    def _create_database(self, template):
+        """Copies the template and returns True. The first system of a build migrates and saves the template instead."""
+        with self._server("postgres") as db, db.cursor() as server:
+            # The lock ends with the connection. Systems that start together wait for one template, and no template is
+            # dropped just before it is copied.
+            server.execute("set lock_timeout = '10 min'; select pg_advisory_lock(hashtext('it_migrated'))")
+            server.execute("select datname from pg_database where datname like 'it_migrated_%' order by oid desc")
+            known = [name for name, in server.fetchall()]
+            if template in known:
+                server.execute(f'CREATE DATABASE "{self.database}" TEMPLATE "{template}" STRATEGY file_copy')
+                # The privileges on a database are not copied with it.
+                roles = ", ".join(services.role(daemon) for daemon in services.daemons())
+                server.execute(f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC')
+                server.execute(f'GRANT CONNECT ON DATABASE "{self.database}" TO {roles}')
+                return True
+            for old in known[4:]:
+                server.execute(f'DROP DATABASE "{old}"')
+            server.execute(f'CREATE DATABASE "{self.database}"')
+            self.ctl("migrate")
+            server.execute(f'CREATE DATABASE "{template}" TEMPLATE "{self.database}" STRATEGY file_copy')
+            return False
 
     def program(self, name):
         return self.bin / name if self.bin else program(name)
@@ -242,7 +250,7 @@ class World:
             self._connection.close()
         self.stop_keeper()
         if failed or not self._spares.hand_on(self.prefix):
-            self.remove_queues()
+            remove_queues(self.prefix)
         with self._server("postgres") as db:
             db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')
         if not failed:
@@ -300,9 +308,6 @@ class World:
         if check and done.returncode != 0:
             raise Failed(f"coursegate-ctl {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
         return done
-
-    def remove_queues(self):
-        remove_queues(self.prefix)
 
     # ---- processes -------------------------------------------------------------------------------
     def start(self, daemon, instance=None, ready=True, **env):

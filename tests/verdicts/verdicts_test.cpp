@@ -4,7 +4,7 @@
 // agree on every lesson; and whenever Boomstream has caught up, it has open exactly what the page says is open.
 //
 // GET /v1/why answers with stage_of() of the verdict that judge() gives. each_lesson() calls the same two functions for the
-// pages, so told_open() stands for both. tests/integration/locks compares page, /v1/why and player over HTTP.
+// pages, so told_open() stands for both. test_locks.py compares page, /v1/why and player over HTTP.
 #include "boomstream_at_once.hpp"
 #include "coursegate/courses/view.hpp"
 #include "domain/catalog/gains.hpp"

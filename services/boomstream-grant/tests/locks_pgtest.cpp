@@ -1,4 +1,4 @@
-// Who gets a video in which subscription once it has a lock, and in which order. tests/integration/locks makes
+// Who gets a video in which subscription once it has a lock, and in which order. test_locks.py makes
 // the locks themselves, against the sandbox.
 #include "coursegate/events/devices_requested.hpp"
 #include "coursegate/slices/entitlements.hpp"

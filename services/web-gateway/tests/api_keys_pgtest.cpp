@@ -442,7 +442,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
         return o.by(admins, "POST", "/v1/faq", typed + "\"}").at("/entry_id");
     };
     const auto question = o.by(annas, "POST", "/v1/me/questions", R"({"course_id": 5, "text": "When?"})");
-    // What changes nothing, what needs a broker (tests/integration/first_grant), and what needs something to take back or an
+    // What changes nothing, what needs a broker (test_first_grant.py), and what needs something to take back or an
     // account beside this one, or a recording (tests/e2e/live), and has tests of its own.
     const std::set<std::string> elsewhere{
         "tryKeys", "putBackParked", "undo", "mergeUsers", "uploadRecording"};

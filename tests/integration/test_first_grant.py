@@ -1,35 +1,73 @@
-#!/usr/bin/python3
-"""The main job, end to end: a lesson passed on Stepik opens its video; and what bad days get."""
+"""The main job, end to end: a lesson that is passed on Stepik opens its video."""
+import contextlib
 import datetime
 import json
 import time
 import uuid
 
-from support.world import COURSE, TOKEN, Failed, World, call, eventually
+import pytest
+from support.world import COURSE, TOKEN, World, call, eventually
 
 
-def expect(condition, sentence):
-    if not condition:
-        raise Failed(sentence)
+@contextlib.contextmanager
+def running(name):
+    """The core daemons. In the end every daemon has to stop cleanly."""
+    with World(name) as world:
+        world.start_all()
+        yield world
+        world.assert_no_surprises()
+        for instance in reversed(list(world.processes)):
+            assert world.stop(instance) == 0, world.log_tail(instance)
 
 
-def the_path(world):
-    lessons = [l for l, steps in world.connect_course() if steps > 0]
-    expect(len(lessons) == 49, f"the course has {len(lessons)} lessons with gradable steps, not 49")
+def add_course(world):
+    """Returns the lessons that can be passed. The first three have a video."""
+    lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]
+    assert len(lessons) == 49
     world.attach(lessons[:3])
+    return lessons
+
+
+def add_students(world, lessons):
+    """Four students pass the first lesson, and each gets exactly one grant."""
     students = world.enrol(4)
     for stepik_id, _ in students:
         world.pass_lesson(stepik_id, lessons[0])
     world.assert_settled(expected=4, subscriptions=4)
-    # the trail, for a passed and for a locked lesson
+    return students
+
+
+@pytest.fixture(scope="module")
+def world():
+    with running("first_grant") as world:
+        yield world
+
+
+@pytest.fixture(scope="module")
+def lessons(world):
+    return add_course(world)
+
+
+@pytest.fixture(scope="module", autouse=True)  # it counts all grants, so it comes before any test
+def students(world, lessons):
+    return add_students(world, lessons)
+
+
+@pytest.fixture
+def own_world():
+    with running("first_grant_for_buyers") as world:
+        yield world
+
+
+@pytest.mark.main_path
+def test_a_passed_lesson_opens_its_video_and_no_other(world, lessons, students):
     opened = world.gateway("GET", f"/v1/why?user={students[0][1]}&course={COURSE}&lesson={lessons[0]}")
     locked = world.gateway("GET", f"/v1/why?user={students[0][1]}&course={COURSE}&lesson={lessons[1]}")
-    expect(opened["open"] is True, f"why says not open: {opened}")
-    expect(locked["open"] is False and locked["student"]["sentence"], f"why says no reason: {locked}")
-    return lessons, students
+    assert opened["open"] is True, f"why says not open: {opened}"
+    assert locked["open"] is False and locked["student"]["sentence"], f"why says no reason: {locked}"
 
 
-def account_arrives_later(world, lessons):
+def test_a_pass_waits_for_the_account(world, lessons):
     """Passed before the student had an account: granted as soon as the account is linked."""
     before = world.grants()
     ((stepik_id, _),) = world.enrol(1, accounts=False)
@@ -43,12 +81,12 @@ def account_arrives_later(world, lessons):
             lessons[0],
         ),
     )
-    expect(world.grants() == before, "granted to somebody without an account")
+    assert world.grants() == before, "granted to somebody without an account"
     world.gateway("POST", "/v1/users", {"email": f"late{stepik_id}@example.org", "stepik_user_id": stepik_id})
     eventually(30, "the waiting grant opens", lambda: world.grants() == before + 1)
 
 
-def video_arrives_later(world, lessons, students):
+def test_a_pass_waits_for_the_video(world, lessons, students):
     before = world.grants()
     world.pass_lesson(students[0][0], lessons[5])
     eventually(
@@ -64,21 +102,20 @@ def video_arrives_later(world, lessons, students):
     eventually(30, "the grant opens when the video is attached", lambda: world.grants() == before + 1)
 
 
-def revoke_and_grant_by_hand(world, lessons, students):
+def test_staff_revoke_and_grant_by_hand(world, lessons, students):
     user = students[1][1]
     body = {"user": user, "course": COURSE, "lesson": lessons[0], "reason": "asked for by the test"}
     before = world.grants()
     world.gateway("POST", "/v1/revokes", body)
     eventually(30, "revoked", lambda: world.grants() == before - 1)
     why = world.gateway("GET", f"/v1/why?user={user}&course={COURSE}&lesson={lessons[0]}")
-    expect(why["open"] is False and "asked for by the test" in str(why), f"the reason is not told: {why}")
+    assert why["open"] is False and "asked for by the test" in str(why), f"the reason is not told: {why}"
     world.gateway("POST", "/v1/grants", body)
     eventually(30, "granted again by hand", lambda: world.grants() == before)
 
 
-def another_slices_word(world):
-    """A guest has every video by guest-list's word alone. When that ends, taken back or by itself, Boomstream's buyers are gone,
-    too; how soon is printed."""
+def test_a_guest_has_access_until_the_invitation_ends(world):
+    """A guest has every video. When the invitation is withdrawn or expires, the buyers at Boomstream go, too."""
     world.start("guest-list")
     world.gateway("POST", "/v1/users", {"email": "guest@example.org"})
 
@@ -95,14 +132,16 @@ def another_slices_word(world):
         return time.time() - since
 
     before, grants_before = buyers(), world.grants()
+    ((videos,),) = world.sql("select count(*) from catalog.v_lesson_media")
+    assert videos >= 3
     guest = invite()
-    eventually(30, "the guest's videos are open", lambda: buyers() == before + 4)
+    eventually(30, "the guest's videos are open", lambda: buyers() == before + videos)
     world.gateway("DELETE", f"/v1/guests/{guest}", expect=(204,))
     taken_back = seconds_to_close(time.time())
 
     invite()
-    eventually(30, "they are open again", lambda: buyers() == before + 4)
-    ends = time.time() + 2
+    eventually(30, "they are open again", lambda: buyers() == before + videos)
+    ends = time.time() + 5  # still ahead when a busy machine handles the request
     invite(until=datetime.datetime.fromtimestamp(ends, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ"))
     eventually(10, "the end has come", lambda: time.time() >= ends)
     print(
@@ -111,8 +150,12 @@ def another_slices_word(world):
     eventually(60, "the guest's grants are closed here, too", lambda: world.grants() == grants_before)
 
 
-def a_course_for_buyers(world, lessons):
-    """A pass opens nothing that was not bought. What it opens to a buyer is gone from Boomstream after a refund; how soon is printed."""
+def test_a_paid_course_opens_only_to_buyers(own_world):
+    """A pass opens nothing that was not bought. What it opens to a buyer is gone from Boomstream after a refund; how
+    soon is printed."""
+    world = own_world  # selling the course would change what the other tests see
+    lessons = add_course(world)
+    add_students(world, lessons)
     world.start("billing")
     shop, product = str(uuid.uuid4()), str(uuid.uuid4())
     world.sql("insert into billing.sellers (seller_id, name) values (%s, 'Anna')", shop)
@@ -139,10 +182,9 @@ def a_course_for_buyers(world, lessons):
 
     eventually(30, "the pass is seen", lambda: why()["trail"]["progress"]["passed"])
     told = why()
-    expect(
-        told["stage"] == "to_be_bought" and told["student"]["link"] == f"/shop?course={COURSE}&lesson={lessons[0]}",
-        f"nobody says where to buy: {told}",
-    )
+    assert (
+        told["stage"] == "to_be_bought" and told["student"]["link"] == f"/shop?course={COURSE}&lesson={lessons[0]}"
+    ), f"nobody says where to buy: {told}"
 
     before = world.grants()
     (email,) = world.sql("select email from accounts.users where id = %s", user)[0]
@@ -157,7 +199,7 @@ def a_course_for_buyers(world, lessons):
     )
 
 
-def wrong_keys_heal(world, lessons, students):
+def test_wrong_keys_are_reported_until_they_are_fixed(world, lessons, students):
     """A wrong Boomstream key, a wrong Stepik secret, a token without grade-book rights: the daemons stay up, say so in
     health, log and the trail, and recover when it is put right."""
     keys = {
@@ -174,7 +216,7 @@ def wrong_keys_heal(world, lessons, students):
             world.gateway("GET", f"/v1/why?user={students[2][1]}&course={COURSE}&lesson={lessons[1]}"),
             ensure_ascii=False,
         )
-        expect(problem in why, f"the trail does not say '{problem}': {why}")
+        assert problem in why, f"the trail does not say '{problem}': {why}"
         eventually(60, f"{daemon} logs what is wrong", lambda: words in world.log(daemon))
 
     put_keys(boomstream_api_key="wrong-key")
@@ -210,17 +252,17 @@ def wrong_keys_heal(world, lessons, students):
 
     world.control("PUT", "/settings", {"grade_book_enabled": False})
     problem = eventually(60, "missing rights are told", stepik_problem)
-    expect("grade" in problem[0][0].lower(), f"no word of the grade book: {problem}")
+    assert "grade" in problem[0][0].lower(), f"no word of the grade book: {problem}"
     told(problem[0][0], "stepik-sync", "grade")
     world.control("PUT", "/settings", {"grade_book_enabled": True})
     eventually(90, "healthy again with rights", healthy)
     for instance in ("stepik-sync", "boomstream-grant", "web-gateway"):
-        expect(world.processes[instance].poll() is None, f"{instance} did not stay up")
+        assert world.processes[instance].poll() is None, f"{instance} did not stay up"
         for secret in ("sandbox-secret", "wrong-secret", "sandbox-key", "wrong-key", TOKEN):
-            expect(secret not in world.log(instance), f"{instance} logs a secret: {secret}")
+            assert secret not in world.log(instance), f"{instance} logs a secret: {secret}"
 
 
-def bad_input(world, lessons, students):
+def test_validation_errors_name_their_field(world, lessons, students):
     code = {"boom_media": "HOP3CJoH"}
     for path, body, field in (
         ("/v1/users", {"email": "not-an-address"}, "email"),
@@ -243,37 +285,38 @@ def bad_input(world, lessons, students):
         ),
     ):
         status, answer = call(world.gateway_url, "POST", path, body, TOKEN)
-        expect(400 <= status < 500, f"{path} {body}: {status} {answer}")
-        expect(field in (answer.get("field") or ""), f"{path} {body}: the field is not named: {answer}")
+        assert 400 <= status < 500, f"{path} {body}: {status} {answer}"
+        assert field in (answer.get("field") or ""), f"{path} {body}: the field is not named: {answer}"
+
+
+def test_the_api_needs_a_token(world):
     status, _ = call(world.gateway_url, "GET", "/v1/users")
-    expect(status == 401, f"no token gives {status}")
+    assert status == 401, f"no token gives {status}"
 
 
-def a_message_nobody_understands(world):
+def test_a_poison_message_is_parked_redriven_and_dropped(world):
     """Parked with its reason; the rest go on; pushed back only when asked twice."""
     world.publish("boomstream-grant.passes", "not json")
     eventually(30, "the message is parked", lambda: "boomstream-grant.passes" in world.ctl("dead", "list").stdout)
     shown = world.ctl("dead", "show", "boomstream-grant.passes").stdout
-    expect("reason" in shown, f"no reason shown: {shown}")
+    assert "reason" in shown, f"no reason shown: {shown}"
     plan = world.ctl("dead", "redrive", "boomstream-grant.passes").stdout
-    expect("nothing was done" in plan, f"redrive acted without being told: {plan}")
+    assert "nothing was done" in plan, f"redrive acted without being told: {plan}"
     result = world.ctl("dead", "redrive", "boomstream-grant.passes", "--yes", "--reason", "try it", check=False)
-    expect(
-        result.returncode == 1 and "1 failed again" in result.stdout,
-        f"it was understood: {result.stdout}{result.stderr}",
-    )
+    assert (
+        result.returncode == 1 and "1 failed again" in result.stdout
+    ), f"it was understood: {result.stdout}{result.stderr}"
     # the same by the API
     queue = "/v1/parked-messages/boomstream-grant.passes"
-    expect(
-        {"queue": "boomstream-grant.passes", "parked": 1} in world.gateway("GET", "/v1/parked-messages")["queues"],
-        "the API does not tell of it",
-    )
+    assert {"queue": "boomstream-grant.passes", "parked": 1} in world.gateway("GET", "/v1/parked-messages")[
+        "queues"
+    ], "the API does not tell of it"
     parked = world.gateway("GET", queue)["messages"][0]
-    expect(parked["body"] == "not json", "the API shows something else")
+    assert parked["body"] == "not json", "the API shows something else"
     watch = world.gateway("POST", queue, {"reason": "once more", "put_aside_for": parked["reason"]})["watch"]
     eventually(30, "it has failed once more", lambda: world.gateway("GET", watch)["failed_again"] == 1)
     gone = world.ctl("dead", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout
-    expect("1 dropped" in gone, f"it stays: {gone}")
+    assert "1 dropped" in gone, f"it stays: {gone}"
     # A pass that was put aside, and whose video opened all the same.
     event = world.sql(
         "select f.event::text from accounts.feed f join accounts.users u using (stepik_user_id) join access.v_grants g"
@@ -284,33 +327,9 @@ def a_message_nobody_understands(world):
         30, "it is put aside", lambda: "left out: 1" in world.ctl("dead", "redrive", "boomstream-grant.passes").stdout
     )
     result = world.ctl("dead", "redrive", "boomstream-grant.passes", "--yes", "--reason", "look again").stdout
-    expect("0 done, 1 done before, 0 failed again" in result, f"it was done twice: {result}")
-    expect("no dead letters" in world.ctl("dead", "list").stdout, "it is still there")
+    assert "0 done, 1 done before, 0 failed again" in result, f"it was done twice: {result}"
+    assert "no dead letters" in world.ctl("dead", "list").stdout, "it is still there"
     done = world.sql("select count(*) from accounts.audit_log where what in ('messages.redrive', 'messages.drop')")[0][
         0
     ]
-    expect(done == 4, f"the audit log has {done} of 4")
-
-
-def main():
-    with World("first_grant") as world:
-        world.start_all()
-        lessons, students = the_path(world)
-        account_arrives_later(world, lessons)
-        video_arrives_later(world, lessons, students)
-        revoke_and_grant_by_hand(world, lessons, students)
-        another_slices_word(world)
-        bad_input(world, lessons, students)
-        wrong_keys_heal(world, lessons, students)
-        a_message_nobody_understands(world)
-        a_course_for_buyers(world, lessons)
-        world.assert_no_surprises()
-        for instance in ("stepik-sync", "boomstream-grant", "guest-list", "billing", "web-gateway", "sandbox"):
-            code = world.stop(instance)
-            expect(code == 0, f"{instance} stopped with {code}")
-    print(
-        "the path, late accounts and videos, hand-made orders, guests, buyers, wrong keys, bad input, a poison message: all hold"
-    )
-
-
-main()
+    assert done == 4, f"the audit log has {done} of 4"

@@ -1,19 +1,18 @@
-#!/usr/bin/python3
-"""The Debian packages are made with no tool but those that `deploy/local/install build` brings to a bare Debian, whatever else this
-machine has, and their Depends bring every library that their programs load. Without dpkg-shlibdeps no package is made."""
+"""The Debian packages are made with only the tools that `deploy/local/install build` brings to a bare Debian,
+whatever else this machine has."""
 import os
 import pathlib
 import re
 import subprocess
 import tempfile
 
-from support.world import ROOT, Failed, services
-
-BIN = pathlib.Path(os.environ["COURSEGATE_BIN"])
+import pytest
+from support.programs import all_programs, program
+from support.world import ROOT, services
 
 
 def output(*command):
-    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    return subprocess.run(command, check=True, capture_output=True, text=True, timeout=300).stdout
 
 
 def names_in(field):
@@ -68,51 +67,67 @@ def make(programs, tools, dist):
         env={**os.environ, "PATH": str(tools)},
         capture_output=True,
         text=True,
+        timeout=900,
     )
 
 
 def check_libraries(installed, package, folder):
-    """Asks the loader, not the check that `make` runs. Returns how many libraries the package's programs load."""
+    """Asks the loader, not the check that `make` runs."""
     brought = installed.files_with(choice[0] for choice in names_in(output("dpkg-deb", "--field", package, "Depends")))
     output("dpkg-deb", "--extract", package, folder)
     programs = [path for path in (folder / "usr/lib/coursegate").iterdir() if path.read_bytes().startswith(b"\x7fELF")]
     loaded = set(re.findall(r"=> (/\S+)", output("ldd", *programs)))
     lacking = sorted(path for path in loaded if os.path.realpath(path) not in brought)
-    if lacking or not loaded:
-        raise Failed(f"{package.name}: of {len(loaded)} libraries its Depends do not bring {lacking}")
-    return len(loaded)
+    assert not lacking and loaded, f"{package.name}: of {len(loaded)} libraries its Depends do not bring {lacking}"
 
 
-with tempfile.TemporaryDirectory() as work:
-    work, installed = pathlib.Path(work), Installed()
-    tools, dist = work / "tools", work / "dist"
-    tools.mkdir()
+@pytest.fixture(scope="module")
+def installed():
+    return Installed()
+
+
+@pytest.fixture(scope="module")
+def work():
+    with tempfile.TemporaryDirectory() as folder:  # pytest's own folders outlive the run, and packages are large
+        yield pathlib.Path(folder)
+
+
+def link_build_tools(installed, folder):
+    folder.mkdir()
     of_a_builder = installed.files_with(build_section())
     for tool in pathlib.Path("/usr/bin").iterdir():
         if os.path.realpath(tool) in of_a_builder:
-            (tools / tool.name).symlink_to(tool)
+            (folder / tool.name).symlink_to(tool)
+    return folder
 
-    made = make(BIN, tools, dist)
-    if made.returncode != 0:
-        raise Failed(f"with the tools of [build] in deploy/local/packages:\n{made.stdout}{made.stderr}")
-    packages = {path: path.stat().st_mtime_ns for path in dist.iterdir()}
-    if len(packages) != 3:
-        raise Failed(f"three packages were expected: {list(packages)}")
-    libraries = max(
+
+@pytest.fixture(scope="module")
+def dist(installed, work):
+    """The folder with the packages."""
+    made = make(all_programs(), link_build_tools(installed, work / "tools"), work / "dist")
+    assert made.returncode == 0, f"with the tools of [build] in deploy/local/packages:\n{made.stdout}{made.stderr}"
+    return work / "dist"
+
+
+def test_depends_bring_every_library_that_is_loaded(installed, work, dist):
+    packages = list(dist.iterdir())
+    assert len(packages) == 3
+    with_programs = [package for package in packages if not package.name.endswith("_all.deb")]
+    assert with_programs
+    for package in with_programs:
         check_libraries(installed, package, work / package.name)
-        for package in packages
-        if not package.name.endswith("_all.deb")
-    )
 
+
+def test_no_package_is_made_without_dpkg_shlibdeps(installed, dist, tmp_path):
+    before = {path: path.stat().st_mtime_ns for path in dist.iterdir()}
+    tools = link_build_tools(installed, tmp_path / "tools")
     (tools / "dpkg-shlibdeps").unlink()
-    small = work / "bin"  # one real program is enough here, and each costs seconds
+    small = tmp_path / "bin"  # one real program is enough here, and each costs seconds
     small.mkdir()
     for name in services.programs():
         (small / name).symlink_to("/usr/bin/true")
-    (small / "coursegate-ctl").symlink_to(BIN / "coursegate-ctl")
+    (small / "coursegate-ctl").symlink_to(program("coursegate-ctl"))
     refused = make(small, tools, dist)
-    if refused.returncode == 0 or "Depends lacks librabbitmq4" not in refused.stderr:
-        raise Failed(f"without dpkg-shlibdeps: exit {refused.returncode}\n{refused.stdout}{refused.stderr}")
-    if packages != {path: path.stat().st_mtime_ns for path in dist.iterdir()}:
-        raise Failed("a refused package has replaced a good one")
-print(f"Depends bring all {libraries} libraries; without dpkg-shlibdeps the package is refused")
+    assert refused.returncode != 0
+    assert "Depends lacks librabbitmq4" in refused.stderr
+    assert {path: path.stat().st_mtime_ns for path in dist.iterdir()} == before, "a good package was replaced"

@@ -1,14 +1,8 @@
-#!/usr/bin/python3
-"""A student with Telegram, end to end: he finds his way to any lesson, passes one on Stepik, and the bot writes that its video is
-open. Then the course is sold, and he buys it in the chat with Stars, and gets them back. Buttons are known by their data: the words are compared elsewhere."""
+"""The bot with real daemons. Buttons are found by their data; test_telegram_conversations.py compares the texts."""
 
+import pytest
 from support.phone import OFFSET, Phone, link_account
 from support.world import BOT_TOKEN, COURSE, Failed, World, call, eventually, free_port
-
-
-def expect(condition, sentence):
-    if not condition:
-        raise Failed(sentence)
 
 
 def a_lesson_in_three_taps(phone, lesson, title):
@@ -20,8 +14,8 @@ def a_lesson_in_three_taps(phone, lesson, title):
     module = phone.sees_change(modules, "📂")
     phone.press(module, f"lesson_{COURSE}_{lesson}")
     card = phone.sees_change(module, title)
-    expect(len(phone.messages()) == 1, f"one message changes, but there are {len(phone.messages())}")
-    expect(phone.button(card, f"{phone.world.sandbox_url}/lesson/{lesson}"), "the card does not lead to the lesson")
+    assert len(phone.messages()) == 1, f"one message changes, but there are {len(phone.messages())}"
+    assert phone.button(card, f"{phone.world.sandbox_url}/lesson/{lesson}"), "the card does not lead to the lesson"
 
 
 def a_video_opens(world, phone, stepik_id, lesson, title):
@@ -29,7 +23,7 @@ def a_video_opens(world, phone, stepik_id, lesson, title):
     world.pass_lesson(stepik_id, lesson)
     notice = phone.sees(title, after=before, limit=60)
     watch = phone.button(notice, f"/app/watch/{lesson}/1")
-    expect(call(world.gateway_url, "GET", watch.removeprefix(world.gateway_url))[0] == 200, f"{watch} leads nowhere")
+    assert call(world.gateway_url, "GET", watch.removeprefix(world.gateway_url))[0] == 200, f"{watch} leads nowhere"
     phone.send("/my")
     phone.button(phone.sees("🎬", after=notice["message_id"]), f"lesson_{COURSE}_{lesson}")
     eventually(
@@ -45,10 +39,9 @@ def student_asks_and_chooses(world, phone):
         phone.send(command)
         last = phone.sees(after=last)["message_id"]
     link = phone.button(phone.messages()[-1], "/login/link")
-    expect(
-        call(world.gateway_url, "GET", link.removeprefix(world.gateway_url))[0] == 200,
-        "the link to the site does not work",
-    )
+    assert (
+        call(world.gateway_url, "GET", link.removeprefix(world.gateway_url))[0] == 200
+    ), "the link to the site does not work"
     for language, word in (("en", "lessons"), ("uk", "уроків"), ("ru", "уроков")):
         phone.send("/lang")
         choice = phone.sees(after=last)
@@ -56,15 +49,6 @@ def student_asks_and_chooses(world, phone):
         phone.sees_change(choice)
         phone.send("/start")
         last = phone.sees("📚", word, after=choice["message_id"])["message_id"]
-
-
-def a_stranger_looks_around(world):
-    user = world.control("POST", "/telegram/users", {"first_name": "Zoe", "language_code": "en"})["user"]
-    stranger = Phone(world, user)
-    stranger.send("/start")
-    hello = stranger.sees("Hello, Zoe")
-    stranger.press(hello, "courses")
-    stranger.sees_change(hello, "📚")
 
 
 def a_shop(world):
@@ -99,7 +83,7 @@ def student_buys_in_the_chat(world, phone, stepik_id, lesson):
     )
     bought = phone.sees("🔔", "The whole course", after=invoice["message_id"], limit=60)
     plays = [text for text, _, _ in phone.buttons(bought) if text.startswith("▶")]
-    expect(len(plays) == 1 and phone.button(bought, "/app/watch/"), f"one ▶ after buying, not {phone.buttons(bought)}")
+    assert len(plays) == 1 and phone.button(bought, "/app/watch/"), f"one ▶ after buying, not {phone.buttons(bought)}"
     eventually(
         60,
         "the lesson is open",
@@ -107,9 +91,7 @@ def student_buys_in_the_chat(world, phone, stepik_id, lesson):
     )
     phone.send("/paysupport")
     phone.button(phone.sees("The whole course", "School", after=bought["message_id"]), "/app/purchases/")
-    expect(
-        world.control("GET", "/telegram/bots")["bots"][0]["stars"] == 250, "the seller's bot does not have the Stars"
-    )
+    assert world.control("GET", "/telegram/bots")["bots"][0]["stars"] == 250, "the seller's bot does not have the Stars"
 
 
 def student_gets_them_back(world, phone, lesson):
@@ -150,7 +132,8 @@ def student_takes_it_for_free(world, phone, lesson):
 
 
 def student_is_forgotten(world, phone, user):
-    """An operator takes the student out: nothing in any table says who that was. Stepik's and Telegram's numbers stay where they stand for what was."""
+    """An operator takes the student out: nothing in any table says who that was. Stepik's and Telegram's numbers
+    stay where they stand for what was."""
     ((email, first_name),) = world.sql("select email, first_name from accounts.users where id = %s", user)
     (told,) = world.sql("select first_name, username from telegram.telegram_users where telegram_id = %s", phone.id)
     words = [w for w in {email, first_name, *told} if w]
@@ -167,15 +150,13 @@ def student_is_forgotten(world, phone, user):
         },
     )
     like = world.ctl("users", "erase", email[1:], "--reason", "asked for it by letter", "--yes", check=False)
-    expect(
-        like.returncode != 0 and "nobody here is called" in like.stderr,
-        f"a part of an e-mail meets somebody: {like.stdout}{like.stderr}",
-    )
+    assert (
+        like.returncode != 0 and "nobody here is called" in like.stderr
+    ), f"a part of an e-mail meets somebody: {like.stdout}{like.stderr}"
     look = world.ctl("users", "erase", email, "--reason", "asked for it by letter")
-    expect(
-        "telegram" not in look.stdout and "grants" in look.stdout and "--yes" in look.stderr,
-        f"the dry run says: {look.stdout}{look.stderr}",
-    )
+    assert (
+        "telegram" not in look.stdout and "grants" in look.stdout and "--yes" in look.stderr
+    ), f"the dry run says: {look.stdout}{look.stderr}"
     world.ctl("users", "erase", email, "--reason", "asked for it by letter", "--yes")
     tables = [
         name
@@ -201,45 +182,51 @@ def student_is_forgotten(world, phone, user):
         raise Failed(f"{words} still stand in: {traces.last}") from None
 
 
-def main():
+@pytest.fixture(scope="module")
+def world():
     with World("telegram_bot") as world:
         world.gateway_url = f"http://127.0.0.1:{free_port()}"  # the Mini App's site knows its own address
         world.start_all(web_gateway={"APP_URL": world.gateway_url, "TELEGRAM_BOT_TOKEN": BOT_TOKEN})
-        world.control(
-            "PUT", "/settings", {"telegram_chat_at_once": 4}
-        )  # the bot keeps to three; what it sends in time may come late
+        # The bot keeps to three, but what it sends in time may arrive late.
+        world.control("PUT", "/settings", {"telegram_chat_at_once": 4})
         world.start("telegram-bot")
         world.start("billing")
-        lessons = [l for l, steps in world.connect_course() if steps > 0]
-        world.attach(lessons[:3])
-        ((stepik_id, user),) = world.enrol(1)
-        link_account(world, stepik_id, user)
-        titles = dict(
-            world.sql("select lesson_id, lesson_title from learning.v_structure where course_id = %s", COURSE)
-        )
-        eventually(
-            30,
-            "he is a student of the course",
-            lambda: world.sql("select 1 from learning.v_enrolments where stepik_user_id = %s", stepik_id),
-        )
-
-        phone = Phone(world, stepik_id + OFFSET)
-        a_lesson_in_three_taps(phone, lessons[0], titles[lessons[0]])
-        a_video_opens(world, phone, stepik_id, lessons[0], titles[lessons[0]])
-        student_asks_and_chooses(world, phone)
-        a_stranger_looks_around(world)
-        a_shop(world)
-        student_buys_in_the_chat(world, phone, stepik_id, lessons[1])
-        student_gets_them_back(world, phone, lessons[1])
-        student_takes_it_for_free(world, phone, lessons[1])
-        student_is_forgotten(world, phone, user)
-        refused = world.control("GET", "/telegram/ledger")["refused"]
-        expect(refused == 0, f"Telegram refused {refused} messages: the limits were not kept")
+        world.connect_course()
+        yield world
+        assert world.control("GET", "/telegram/ledger")["refused"] == 0, "Telegram's rate limits were exceeded"
         world.assert_nothing_parked()
         world.assert_no_surprises()
-        print(
-            "lessons in three taps, a notice with its video, commands, languages, a stranger, a purchase with Stars and its refund, and all of it forgotten"
-        )
 
 
-main()
+def test_a_stranger_browses_the_courses(world):
+    user = world.control("POST", "/telegram/users", {"first_name": "Zoe", "language_code": "en"})["user"]
+    stranger = Phone(world, user)
+    stranger.send("/start")
+    hello = stranger.sees("Hello, Zoe")
+    stranger.press(hello, "courses")
+    stranger.sees_change(hello, "📚")
+
+
+@pytest.mark.main_path
+def test_a_student_learns_buys_gets_a_refund_and_is_erased(world):
+    """This is one story, because the erasure at its end has to remove what every earlier step has stored."""
+    lessons = [lesson for lesson, steps in world.lessons() if steps > 0]
+    world.attach(lessons[:3])
+    ((stepik_id, user),) = world.enrol(1)
+    link_account(world, stepik_id, user)
+    titles = dict(world.sql("select lesson_id, lesson_title from learning.v_structure where course_id = %s", COURSE))
+    eventually(
+        30,
+        "he is a student of the course",
+        lambda: world.sql("select 1 from learning.v_enrolments where stepik_user_id = %s", stepik_id),
+    )
+
+    phone = Phone(world, stepik_id + OFFSET)
+    a_lesson_in_three_taps(phone, lessons[0], titles[lessons[0]])
+    a_video_opens(world, phone, stepik_id, lessons[0], titles[lessons[0]])
+    student_asks_and_chooses(world, phone)
+    a_shop(world)
+    student_buys_in_the_chat(world, phone, stepik_id, lessons[1])
+    student_gets_them_back(world, phone, lessons[1])
+    student_takes_it_for_free(world, phone, lessons[1])
+    student_is_forgotten(world, phone, user)

@@ -1,18 +1,15 @@
-#!/usr/bin/python3
-"""A lock for each video and a free lesson, against the sandbox: through lost answers and kills each subscription is made once, and the player
-then refuses what was not passed, as the page and /v1/why say. An older buyer moves through kills. Also the two Boomstreams that keep a video in one subscription only."""
+"""A lock for each video, and free lessons. The player refuses what was not passed, as the page and /v1/why say.
+
+The sandbox also simulates the two kinds of Boomstream that keep a video in one subscription only."""
 import re
 import signal
 
-from support.world import COURSE, Failed, World, call, eventually
+import pytest
+from support.clock import wait_out_end_of_day
+from support.world import COURSE, call, eventually
 
 LOCKS = f"/v1/courses/{COURSE}/locks"
 DELAY_SECONDS = 20  # of an answer; the daemon is killed before it comes
-
-
-def expect(condition, sentence):
-    if not condition:
-        raise Failed(sentence)
 
 
 def made(world):
@@ -60,7 +57,7 @@ def agree(world, lessons, student, wanted):
     site = world.visitor(student["email"])
     for lesson in lessons:
         says = (f"/lessons/{lesson}/watch" in site.get(f"/lessons/{lesson}"), why[lesson], plays(world, lesson, code))
-        expect(says == (lesson in wanted,) * 3, f"lesson {lesson}: page, /v1/why and player say {says}")
+        assert says == (lesson in wanted,) * 3, f"lesson {lesson}: page, /v1/why and player say {says}"
 
 
 def pass_lessons(world, lessons):
@@ -77,7 +74,8 @@ def pass_lessons(world, lessons):
 
 
 def move_through_kills(world, lessons, student):
-    """Each start looks for moves at once. The daemon dies after the first addbuyer, after the second, and after the old buyer's deletion."""
+    """Each start looks for moves at once. The daemon dies after the first addbuyer, after the second, and after the
+    old buyer's deletion."""
 
     def in_locks():
         return [b["subscription"] for b in buyers(world, student["email"]) if b["subscription"] != group]
@@ -99,12 +97,12 @@ def move_through_kills(world, lessons, student):
             world.gateway("GET", f"/v1/why?user={student['id']}&course={COURSE}&lesson={lesson}")["open"]
             for lesson in lessons[:2]
         ]
-        expect(all(is_open), f"a move has closed a lesson: {is_open}")
+        assert all(is_open), f"a move has closed a lesson: {is_open}"
 
     ((group,),) = world.sql("select distinct former_code from access.locks")
     kill()
     kill_after("addbuyer", in_locks)  # make_locks has ordered this delay
-    expect(len(in_locks()) == 1, f"the first buyer did not go alone: {in_locks()}")
+    assert len(in_locks()) == 1, f"the first buyer did not go alone: {in_locks()}"
     delay_answer(world, "addbuyer")
     kill_after("addbuyer", lambda: len(in_locks()) == 2)
     world.start("boomstream-grant")
@@ -121,7 +119,7 @@ def move_through_kills(world, lessons, student):
     eventually(60, "nobody is left in the group", lambda: world.gateway("GET", LOCKS)["former_buyers"] == 0)
     agree(world, lessons, student, lessons[:2])
     again = [b for b in buyers(world, student["email"]) if b["refreshed"]]
-    expect(not again, f"Boomstream was asked twice for a buyer: {again}")
+    assert not again, f"Boomstream was asked twice for a buyer: {again}"
 
 
 def make_locks(world, lessons):
@@ -129,8 +127,8 @@ def make_locks(world, lessons):
     world.gateway("POST", LOCKS, {})
     eventually(60, "the author is told of the refusal", lambda: problems(world) == ["refused"])
     told = [fault["kind"] for fault in world.gateway("GET", "/v1/trouble")["trouble"]]
-    expect(told == ["locks"], f"the refusal is no fault: {told}")
-    expect(len(made(world)) == 1, f"the others wait for the first: {made(world)}")
+    assert told == ["locks"], f"the refusal is no fault: {told}"
+    assert len(made(world)) == 1, f"the others wait for the first: {made(world)}"
 
     world.control("PUT", "/settings", {"second_subscription": "allowed"})
     steps = [
@@ -155,14 +153,39 @@ def make_locks(world, lessons):
     delay_answer(world, "addbuyer")  # of the older student's first move
     world.start("boomstream-grant", BOOMSTREAM_MOVES_AT_ONCE="0")  # the moves begin with the next start
     eventually(90, "each video has its lock", lambda: world.gateway("GET", LOCKS)["exposed_videos"] == 0)
-    expect(
-        sorted(s["media"] for s in made(world)) == sorted([f"V{lesson}"] for lesson in lessons),
-        f"one for each video: {made(world)}",
-    )
-    expect(not buyers(world, "trial@"), "the trial's buyer is left over")
+    assert sorted(s["media"] for s in made(world)) == sorted(
+        [f"V{lesson}"] for lesson in lessons
+    ), f"one for each video: {made(world)}"
+    assert not buyers(world, "trial@"), "the trial's buyer is left over"
 
 
-def open_a_lock(world, lessons):
+@pytest.fixture
+def lessons(world):
+    """Four lessons of a running system. They have no video yet."""
+    world.start_all()
+    yield [lesson for lesson, steps in world.connect_course() if steps > 0][:4]
+    world.assert_nothing_parked()
+    world.assert_no_surprises()
+
+
+@pytest.fixture
+def locks(world, lessons):
+    world.attach(lessons, single=False)
+    world.control("PUT", "/settings", {"second_subscription": "allowed"})
+    world.gateway("POST", LOCKS, {})
+    eventually(90, "each video has its lock", lambda: world.gateway("GET", LOCKS)["exposed_videos"] == 0)
+
+
+def test_locks_are_made_once_and_buyers_move_despite_kills(world, lessons):
+    world.attach(lessons, single=False)
+    assert world.gateway("GET", LOCKS)["exposed_videos"] == 4, "one code opens all four"
+    older = pass_lessons(world, lessons[:2])
+    make_locks(world, lessons)
+    move_through_kills(world, lessons, older)
+
+
+@pytest.mark.usefixtures("locks")
+def test_a_pass_opens_only_its_lock(world, lessons):
     world.control("PUT", "/settings", {"buyers_begin_without_devices": True})
     student = pass_lessons(world, lessons[1:2])
     code = buyers(world, student["email"])[0]["hash"]
@@ -170,7 +193,8 @@ def open_a_lock(world, lessons):
     agree(world, lessons, student, lessons[1:2])
 
 
-def let_visitors_in(world, lessons):
+@pytest.mark.usefixtures("locks")
+def test_visitors_watch_a_free_lesson_with_a_daily_code(world, lessons):
     def code():
         found = re.search(
             r"id_recovery(?:=|&#61;|&#x3D;)(\d{9})",
@@ -188,30 +212,31 @@ def let_visitors_in(world, lessons):
         free(world, lessons[0])  # wakes the daemon
         return eventually(60, "a new day's code", lambda: code() not in (None, before) and code())
 
+    wait_out_end_of_day(180)  # the test changes the days itself
     free(world, lessons[0])
     codes = [eventually(60, "the free lesson's page", code)]
-    expect(
-        [lesson for lesson in lessons if plays(world, lesson, codes[0])] == [lessons[0]],
-        "visitors watch the free lesson, and no other",
-    )
+    assert [lesson for lesson in lessons if plays(world, lesson, codes[0])] == [
+        lessons[0]
+    ], "visitors watch the free lesson, and no other"
     codes += [next_day(), next_day()]
-    expect(
-        [plays(world, lessons[0], c) for c in codes] == [False, True, True],
-        "yesterday's code lives one day longer, and no more",
-    )
+    assert [plays(world, lessons[0], c) for c in codes] == [
+        False,
+        True,
+        True,
+    ], "yesterday's code lives one day longer, and no more"
 
     world.control("PUT", "/settings", {"second_subscription": "moved"})
     free(world, lessons[1])
     eventually(60, "the author is told what is missing", lambda: problems(world) == ["one_subscription"])
-    expect(
-        any(s["media"] == [f"V{lessons[1]}"] for s in made(world) if "free" not in s["name"]),
-        "the students have lost a video to visitors",
-    )
+    assert any(
+        s["media"] == [f"V{lessons[1]}"] for s in made(world) if "free" not in s["name"]
+    ), "the students have lost a video to visitors"
     eventually(60, "a lesson that is free no more has no visitors", lambda: not buyers(world, "visitors-"))
 
 
-def move_one_video_at_a_time(world, lessons):
+def test_videos_move_into_their_locks_one_at_a_time(world, lessons):
     """Boomstream takes each video out of the group when it gets its lock, and is slow with the new grants."""
+    lessons = lessons[:3]
     world.attach(lessons, single=False)
     student = pass_lessons(world, lessons)
     code = buyers(world, student["email"])[0]["hash"]
@@ -233,27 +258,7 @@ def move_one_video_at_a_time(world, lessons):
         is_done = world.gateway("GET", LOCKS)["exposed_videos"] == 0
         away = [lesson for lesson in lessons if not plays(world, lesson, code)]
         # The first may have come back while the others were asked.
-        expect(len(away) <= 1 or plays(world, away[0], code), f"a student has lost several videos at once: {away}")
+        assert len(away) <= 1 or plays(world, away[0], code), f"a student has lost several videos at once: {away}"
         return is_done and not away
 
     eventually(90, "each video plays in its lock", all_have_moved)
-
-
-with World("locks") as world:
-    world.start_all()
-    with_tasks = [lesson for lesson, steps in world.connect_course() if steps > 0][:4]
-    world.attach(with_tasks, single=False)
-    expect(world.gateway("GET", LOCKS)["exposed_videos"] == 4, "one code opens all four")
-    older = pass_lessons(world, with_tasks[:2])
-    make_locks(world, with_tasks)
-    move_through_kills(world, with_tasks, older)
-    open_a_lock(world, with_tasks)
-    let_visitors_in(world, with_tasks)
-    world.assert_nothing_parked()
-    world.assert_no_surprises()
-with World("moved_locks") as world:
-    world.start_all()
-    move_one_video_at_a_time(world, [lesson for lesson, steps in world.connect_course() if steps > 0][:3])
-print(
-    "each video got one lock through four kills and a lost answer, an older buyer moved through three; a free lesson plays for visitors"
-)

@@ -1,22 +1,24 @@
-#!/usr/bin/python3
-"""Every command, button and dialogue of the bot, in three languages and with all daemons: what stands on the phone is compared with
-conversations/<language>.txt. --write writes these files anew; then read what changed in them.
+"""Every command, button and dialogue of the bot, in three languages and with all daemons.
 
-Each step waits until the bot has handled it and has nothing more to send, so what is seen is the whole answer."""
+What the phone shows is compared with conversations/<language>.txt. After a change of texts, pytest's option
+--write-conversations writes these files again, and their diff is what people will see.
+
+Each step waits until the bot has handled it and has nothing more to send, so it sees the whole response."""
 import difflib
 import email
 import pathlib
 import re
-import sys
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from aiosmtpd.controller import Controller
 from support.box_office import add_person, add_show, add_telegram, buy, let_begin_soon
 from support.channels import connect_channel
+from support.clock import wait_out_end_of_day
 from support.phone import OFFSET, Phone, link_account, open_staff_commands
 from support.publisher import add_post
 from support.school import School
-from support.world import BOT_TOKEN, COURSE, Failed, World, eventually, free_port
+from support.world import BOT_TOKEN, COURSE, World, eventually, free_port
 
 HERE = pathlib.Path(__file__).resolve().parent
 LANGUAGES = ("ru", "uk", "en")
@@ -59,8 +61,9 @@ class Conversation:
     def press(self, begins):
         """The last message that has such a button."""
         message = self.phone.last_with(begins)
-        if message is None:
-            raise Failed(f"no button {begins}; on the phone: {[m.get('text') for m in self.phone.messages()[-3:]]}")
+        assert (
+            message is not None
+        ), f"no button {begins}; on the phone: {[m.get('text') for m in self.phone.messages()[-3:]]}"
         name = next(
             text for text, _, value in self.phone.buttons(message) if value == self.phone.button(message, begins)
         )
@@ -323,34 +326,6 @@ def approvers(world):
     return {language: an_approver(school, language, channel) for language in LANGUAGES}
 
 
-def main():
-    letters = Letters()
-    mail = Controller(letters, hostname="127.0.0.1", port=free_port(), ready_timeout=30)
-    mail.start()
-    try:
-        with World(
-            "telegram_conversations", extra_env={"telegram-bot": {"TELEGRAM_CHAT_MESSAGES_PER_SECOND": str(FASTER)}}
-        ) as world:
-            found = talk(world, letters, mail.port)
-    finally:
-        mail.stop()
-    faults = []
-    for language, text in found.items():
-        kept = HERE / "conversations" / f"{language}.txt"
-        if "--write" in sys.argv:
-            kept.parent.mkdir(exist_ok=True)
-            kept.write_text(text)
-        elif kept.read_text() != text:
-            faults += difflib.unified_diff(
-                kept.read_text().splitlines(), text.splitlines(), str(kept), "seen", lineterm=""
-            )
-    if faults:
-        raise Failed("the bot says something else; if it shall, run this with --write\n" + "\n".join(faults))
-    print(
-        f"{sum(t.count(chr(10) + '> ') for t in found.values())} commands, buttons and answers in {len(found)} languages"
-    )
-
-
 def talk(world, letters, mail_port):
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     world.start_all(
@@ -387,6 +362,7 @@ def talk(world, letters, mail_port):
             a_student(world, language, people[language][0][0], lessons),
         ]
 
+    wait_out_end_of_day(300)  # the authors read how many students have passed a lesson today
     with ThreadPoolExecutor() as side_by_side:
         found = dict(zip(LANGUAGES, side_by_side.map(students, LANGUAGES)))
     for language, ((student, _), (author, _)) in people.items():
@@ -408,4 +384,22 @@ def talk(world, letters, mail_port):
     return found
 
 
-main()
+@pytest.fixture(scope="module")
+def transcripts():
+    mail = Controller(Letters(), hostname="127.0.0.1", port=free_port(), ready_timeout=30)
+    mail.start()
+    limits = {"TELEGRAM_CHAT_MESSAGES_PER_SECOND": str(FASTER)}
+    try:
+        with World("telegram_conversations", extra_env={"telegram-bot": limits}) as world:
+            yield talk(world, mail.handler, mail.port)
+    finally:
+        mail.stop()
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_the_bot_says_what_is_recorded(transcripts, language, pytestconfig):
+    file, seen = HERE / "conversations" / f"{language}.txt", transcripts[language]
+    if pytestconfig.getoption("write_conversations"):
+        file.write_text(seen)
+    diff = "".join(difflib.unified_diff(file.read_text().splitlines(True), seen.splitlines(True), str(file), "seen"))
+    assert not diff, f"if this change is intended, run pytest with --write-conversations\n{diff}"

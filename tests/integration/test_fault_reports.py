@@ -1,12 +1,14 @@
-#!/usr/bin/python3
-"""Each kind of fault that a slice declares is broken once, and found wherever its readers look, and nowhere else: trouble page, Today, the
-bot's menu and messages, status, doctor, the metric. All readers speak Russian. The daemons that would mend the rows do not run."""
+"""Each kind of fault that a slice declares is shown wherever its readers look, and nowhere else: the trouble page,
+Today, the bot's menu and messages, status, doctor and the metric.
+
+All readers speak Russian. The daemons that would fix the rows do not run."""
 import html
 import json
 import re
 
+import pytest
 from support.phone import Phone, link_account, open_staff_commands
-from support.world import ROOT, Failed, World, call, eventually
+from support.world import ROOT, World, call, eventually
 
 KINDS = {
     kind["kind"]: kind
@@ -192,11 +194,6 @@ BREAKS = {  # kind: (SQL that breaks it, SQL that mends it). A course has one fa
 }
 
 
-def expect(condition, sentence):
-    if not condition:
-        raise Failed(sentence)
-
-
 def russian(text):
     return RUSSIAN[text].replace("{n}", "1").replace("{student}", "Вера")
 
@@ -228,9 +225,56 @@ class Reader:
         return self.phone.sees(russian("Today"), after=self.last)["text"]
 
 
-def is_shown(world, readers, name):
+@pytest.fixture(scope="module")
+def world():
+    with World("fault_reports") as world:
+        for daemon in ("sandbox", "web-gateway", "telegram-bot"):
+            world.start(daemon)
+        for course in (5, 6, 7, 8):
+            world.gateway(
+                "PUT",
+                f"/v1/courses/{course}",
+                {"title": f"Курс {course}", "stepik_client_id": "c", "stepik_client_secret": "s"},
+            )
+            world.sql(
+                "insert into learning.courses (course_id) values (%s); insert into learning.course_health (course_id, ok, checked_at)"
+                " values (%s, true, now() + interval '1 hour')",
+                course,
+                course,
+            )
+        world.sql(f"insert into accounts.users (id, email, first_name) values ({STUDENT}, 'vera@example.org', 'Вера')")
+        yield world
+        world.assert_no_surprises()
+
+
+@pytest.fixture(scope="module")
+def readers(world):
+    return [Reader(world, number, role) for number, role in enumerate(ROLES)]
+
+
+@pytest.fixture
+def inject(world):
+    """inject(kind) causes that fault until the test ends."""
+    fixes = []
+
+    def inject(kind):
+        cause, fix = BREAKS[kind]
+        world.sql(cause)
+        fixes.append(fix)
+
+    yield inject
+    for fix in fixes:
+        world.sql(fix)
+
+
+def test_every_declared_fault_can_be_injected():
+    assert set(BREAKS) == set(KINDS)
+
+
+@pytest.mark.parametrize("name", sorted(KINDS))
+def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
     kind = KINDS[name]
-    world.sql(BREAKS[name][0])
+    inject(name)
     for reader in readers:
         reader.ask_menu()
     sentence = russian(kind.get("says_of_student") or kind["says"][0])
@@ -239,20 +283,17 @@ def is_shown(world, readers, name):
             *((path, reader.page(path)) for path in ("/admin/trouble", "/admin")),
             ("the bot", reader.menu()),
         ]:
-            expect(
-                (sentence in text) == reader.reads(kind),
-                f"{name}, {reader.role}, {place}: “{sentence}” is {'missing' if reader.reads(kind) else 'shown'}",
-            )
+            assert (sentence in text) == reader.reads(
+                kind
+            ), f"{name}, {reader.role}, {place}: “{sentence}” is {'missing' if reader.reads(kind) else 'shown'}"
             english = re.search(r"\b[a-z]+ [a-z]+ [a-z]+\b", text)
-            expect(not english, f"{name}, {reader.role}, {place}: English among Russian: {english and english[0]}")
+            assert not english, f"{name}, {reader.role}, {place}: English among Russian: {english and english[0]}"
     if "author" in kind["for"] and "operator" in kind["for"]:
-        expect(
-            readers[0].page("/admin/trouble").count(russian("Stepik and Boomstream answer.")) == 2,
-            f"{name}: its course is shown as working",
-        )
+        assert (
+            readers[0].page("/admin/trouble").count(russian("Stepik and Boomstream answer.")) == 2
+        ), f"{name}: its course is shown as working"
     told = [fault["kind"] for fault in world.gateway("GET", "/v1/trouble")["trouble"]]
-    expect(told == [name], f"{name}: the API tells {told}")
-    world.sql(BREAKS[name][1])
+    assert told == [name], f"{name}: the API tells {told}"
 
 
 def counted(world):
@@ -262,20 +303,20 @@ def counted(world):
     }
 
 
-def all_are_told(world, readers):
+def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
+    world.start("monitor")
     eventually(60, "the metric is 0 for each kind", lambda: counted(world) == dict.fromkeys(KINDS, 0))
-    for breaks, _ in BREAKS.values():
-        world.sql(breaks)
+    for name in BREAKS:
+        inject(name)
     status, doctor = (json.loads(world.ctl(command, "--json", check=False).stdout) for command in ("status", "doctor"))
     of_operators = {name: kind for name, kind in KINDS.items() if "operator" in kind["for"]}
-    expect(
-        not status["ok"] and sorted(f["kind"] for f in status["faults"]) == sorted(of_operators),
-        f"status tells {status['faults']}",
-    )
+    assert not status["ok"] and sorted(f["kind"] for f in status["faults"]) == sorted(
+        of_operators
+    ), f"status tells {status['faults']}"
     for name, kind in KINDS.items():
         sentence = kind["says"][0].replace("{n}", "1").rstrip(".")
         pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["what"]]
-        expect(pages == ([kind["runbook"]] if name in of_operators else []), f"{name}: doctor leads to {pages}")
+        assert pages == ([kind["runbook"]] if name in of_operators else []), f"{name}: doctor leads to {pages}"
     eventually(60, "the metric is 1 for each kind", lambda: counted(world) == dict.fromkeys(KINDS, 1))
 
     for reader in readers:
@@ -295,34 +336,4 @@ def all_are_told(world, readers):
         for kind in wanted:
             reader.phone.sees(russian(kind["says"][0]), russian(kind["advice"]))
         alarms = [m for m in reader.phone.messages() if m["text"].startswith("🚨")]
-        expect(len(alarms) == len(wanted), f"{reader.role} got {len(alarms)} messages, not {len(wanted)}")
-
-
-def main():
-    expect(set(BREAKS) == set(KINDS), f"these kinds are not both declared and broken here: {set(BREAKS) ^ set(KINDS)}")
-    with World("faults_told") as world:
-        for daemon in ("sandbox", "web-gateway", "telegram-bot"):
-            world.start(daemon)
-        for course in (5, 6, 7, 8):
-            world.gateway(
-                "PUT",
-                f"/v1/courses/{course}",
-                {"title": f"Курс {course}", "stepik_client_id": "c", "stepik_client_secret": "s"},
-            )
-            world.sql(
-                "insert into learning.courses (course_id) values (%s); insert into learning.course_health (course_id, ok, checked_at)"
-                " values (%s, true, now() + interval '1 hour')",
-                course,
-                course,
-            )
-        world.sql(f"insert into accounts.users (id, email, first_name) values ({STUDENT}, 'vera@example.org', 'Вера')")
-        readers = [Reader(world, number, role) for number, role in enumerate(ROLES)]
-        for name in KINDS:
-            is_shown(world, readers, name)
-        world.start("monitor")
-        all_are_told(world, readers)
-        world.assert_no_surprises()
-    print(f"{len(KINDS)} kinds of faults are told to their readers, and to nobody else")
-
-
-main()
+        assert len(alarms) == len(wanted), f"{reader.role} got {len(alarms)} messages, not {len(wanted)}"

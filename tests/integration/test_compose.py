@@ -1,0 +1,166 @@
+"""`docker compose up` from this tree, with three stepik-sync and two edges. Skipped without a Docker engine.
+
+COMPOSE_BUILD_OPTIONS, such as --no-cache, go to the build that compiles."""
+import contextlib
+import os
+import pathlib
+import sys
+import time
+
+import pytest
+from support.external import attempt, require_compose, run
+from support.world import ROOT, call, eventually, free_port, wait
+
+pytestmark = pytest.mark.timeout(90 * 60)  # the first test waits for the images
+
+TOKEN = "development-token-0123456789"
+DAEMONS = ("stepik-sync", "web-gateway", "boomstream-grant", "telegram-bot")
+
+
+class Project:
+    def __init__(self):
+        self.name = f"coursegate-test-{os.getpid()}"
+        self.command = [*require_compose(), "-p", self.name, "-f", "compose.yaml"]
+        ports = {f"{name}_PORT": str(free_port()) for name in ("GATEWAY", "SANDBOX", "EDGE", "RTMP")}
+        self.env = {**os.environ, **ports}
+
+    def compose(self, *arguments, **options):
+        return run(*self.command, *arguments, env=self.env, **options)
+
+    def url(self, name, scheme="http"):
+        return f"{scheme}://127.0.0.1:{self.env[f'{name}_PORT']}"
+
+    def containers(self, *services):
+        found = {service: self.compose("ps", "-q", service).split() for service in services}
+        assert all(found.values()), f"a service has no container: {found}"
+        return [container for containers in found.values() for container in containers]
+
+    def wait_for_videos(self, since):
+        (demo,) = self.containers("demo")
+
+        def are_open():
+            log = attempt("docker", "logs", "--since", since, demo)
+            return "videos opened" in log.stdout + log.stderr
+
+        eventually(240, "the sample course's videos open", are_open, every=0.5)
+
+    def check_stream(self, *edges):
+        """Streams a lesson, and watches it at these edges and behind the published port."""
+        wait_healthy(*self.containers("stage", "box-office"))
+        addresses = ",".join((*edges, self.url("EDGE")))
+        ffmpeg = "docker run --rm --network host coursegate-media:local ffmpeg".split()
+        arguments = (self.url("GATEWAY"), TOKEN, addresses, self.url("RTMP", "rtmp") + "/live", *ffmpeg)
+        environment = {**os.environ, "PYTHONPATH": f"{ROOT}/tests:{ROOT}/deploy/local"}
+        run(sys.executable, "-m", "support.deployed_stream", *arguments, env=environment)
+
+
+def inspect(name, template):
+    return run("docker", "inspect", "-f", template, name)
+
+
+def health(container):
+    return inspect(container, "{{.State.Health.Status}}")
+
+
+def wait_healthy(*containers):
+    for container in containers:
+        name = inspect(container, "{{.Name}}")
+        eventually(60, f"{name} is healthy", lambda: health(container) == "healthy", every=0.5)
+
+
+def processor_seconds(containers):
+    """What the engine and these containers have used, with the processes that have ended in them."""
+    pids = attempt("pgrep", "dockerd|containerd").stdout.split()
+    for container in containers:
+        pids += run("docker", "top", container, "-o", "pid").split()[1:]
+    ticks = 0
+    for pid in pids:
+        with contextlib.suppress(OSError):
+            fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1].split()
+            ticks += sum(map(int, fields[11:15]))
+    return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def own_lesson_is_live(project):
+    show = run("docker", "logs", *project.containers("demo-stream")).splitlines()[-1:]
+    status, stream = call(project.url("GATEWAY"), "GET", f"/v1/streams/{''.join(show)}", token=TOKEN)
+    return status == 200 and stream.get("state") == "live"
+
+
+@pytest.fixture(scope="module")
+def project():
+    project = Project()
+    # All our services have one of these two images. The second takes its programs from the first one's layers, so
+    # with --no-cache it would compile them again.
+    project.compose("build", *os.environ.get("COMPOSE_BUILD_OPTIONS", "").split(), "migrate", timeout=75 * 60)
+    project.compose("build", "stage")
+    try:
+        project.compose("up", "-d", "--scale", "stepik-sync=3", "--scale", "edge=2")
+        project.wait_for_videos(since=0)
+        eventually(180, "the demo's own lesson is live", lambda: own_lesson_is_live(project), every=1)
+        project.compose("stop", "demo-stream")  # a system that streams is not idle
+        yield project
+    finally:
+        log = ROOT / ".local" / "log" / "compose.log"
+        log.parent.mkdir(parents=True, exist_ok=True)
+        log.write_text("".join(attempt(*project.command, verb, env=project.env).stdout for verb in ("ps", "logs")))
+        print(f"logs: {log}")
+        project.compose("down", "-v", "--remove-orphans")
+
+
+@pytest.mark.usefixtures("project")
+@pytest.mark.parametrize("image", ["coursegate:local", "coursegate-media:local"])
+def test_the_image_does_not_run_as_root(image):
+    assert inspect(image, "{{.Config.User}}") not in ("", "root", "0")
+
+
+def test_the_scaled_daemons_are_healthy(project):
+    assert len(project.containers("stepik-sync")) == 3
+    wait_healthy(*project.containers(*DAEMONS, "sandbox"))
+    assert call(project.url("GATEWAY"), "GET", "/healthz")[0] == 200
+    assert call(project.url("SANDBOX"), "GET", "/")[0] < 400
+
+
+def test_each_edge_serves_a_live_lesson(project):
+    address = "{{range .NetworkSettings.Networks}}http://{{.IPAddress}}:8105{{end}}"
+    project.check_stream(*(inspect(edge, address) for edge in project.containers("edge")))
+
+
+def test_an_idle_system_uses_little_processor_time(project):
+    """The goal is 10 % of a core, with the engine. Machines differ, so only twice that fails."""
+    running = run("docker", "ps", "-q", "--filter", f"label=com.docker.compose.project={project.name}").split()
+    wait(30)  # the first notifications go out, and the health checks settle
+    before = processor_seconds(running)
+    wait(120)
+    share = (processor_seconds(running) - before) / 120
+    print(f"idle: {share:.1%} of a core")
+    assert share <= 0.2
+
+
+def test_a_hanging_daemon_becomes_unhealthy(project):
+    (daemon,) = project.containers("boomstream-grant")
+    wait_healthy(daemon)
+    run("docker", "kill", "--signal", "STOP", daemon)
+    try:
+        eventually(31, "the daemon is unhealthy", lambda: health(daemon) == "unhealthy", every=0.5)
+    finally:
+        run("docker", "kill", "--signal", "CONT", daemon)
+    wait_healthy(daemon)
+
+
+def test_everything_comes_back_after_a_reboot(project):
+    """The engine starts containers in any order. Here the daemons come before their database and broker."""
+    everything = project.containers("demo", *DAEMONS, "edge", "origin", "stage", "postgres", "rabbitmq", "sandbox")
+    daemons = project.containers(*DAEMONS)
+    for container in everything:
+        assert inspect(container, "{{.HostConfig.RestartPolicy.Name}}") == "unless-stopped"
+    run("docker", "kill", *everything)
+    killed_at = int(time.time())
+    run("docker", "start", *everything)
+    project.wait_for_videos(since=killed_at)  # the sandbox has forgotten its buyers, but the database has not
+    wait_healthy(*daemons)
+    project.check_stream()
+
+
+def test_migrate_runs_again_beside_the_daemons(project):
+    project.compose("run", "--rm", "-T", "migrate")

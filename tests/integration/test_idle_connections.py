@@ -1,0 +1,67 @@
+"""Ten thousand silent connections from ten addresses (one may have 2,000), some of them in the middle of a request.
+
+There are fewer where a process may open fewer files, or the machine is slow. libs/http tests that the server ends
+such connections by itself."""
+import resource
+import socket
+import urllib.parse
+
+import pytest
+from support.world import Failed, call, eventually
+
+WANTED = 10_000
+DRIPPING = 200
+OTHER_FILES = 600  # of the gateway and of this script
+
+
+def hold(world, address, count, tries=3):
+    """The connections. The server ends a silent one after 15 s: where not all are there by then, it begins anew with
+    a third."""
+    silent = [
+        socket.create_connection(
+            (address.hostname, address.port), timeout=30, source_address=(f"127.0.1.{1 + n % 10}", 0)
+        )
+        for n in range(count)
+    ]
+    try:
+        for one in silent[:DRIPPING]:
+            one.sendall(b"GET /login HTTP/1.1\r\nHost: x\r\nX-Slow: ")
+        eventually(
+            20,
+            f"the gateway holds {count} connections",
+            lambda: world.metric("web-gateway", "process_open_fds") >= count,
+        )
+        return silent
+    except (Failed, OSError):
+        for one in silent:
+            one.close()
+        if tries == 1:
+            raise
+    return hold(world, address, count // 3, tries - 1)
+
+
+@pytest.fixture
+def max_open_files():
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    yield hard
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
+
+
+def test_others_are_served_beside_silent_connections(world, max_open_files):
+    count = WANTED if max_open_files == resource.RLIM_INFINITY else min(WANTED, max_open_files - OTHER_FILES)
+    world.start("web-gateway")
+    address = urllib.parse.urlsplit(world.gateway_url)
+    before = world.metric("web-gateway", "process_private_memory_bytes")
+    silent = hold(world, address, count)
+    count = len(silent)
+    try:
+        for path in ("/", "/login"):
+            assert call(world.gateway_url, "GET", path)[0] == 200, f"GET {path} beside {count} silent connections"
+        each = (world.metric("web-gateway", "process_private_memory_bytes") - before) / count
+    finally:
+        for one in silent:
+            one.close()
+    eventually(60, "the gateway has let them go", lambda: world.metric("web-gateway", "process_open_fds") < OTHER_FILES)
+    world.assert_no_surprises()
+    print(f"{count} silent connections: others served beside them; {each / 1024:.1f} KB each in this build")

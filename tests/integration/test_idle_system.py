@@ -1,0 +1,91 @@
+"""An idle system sends few requests to its broker and its database. Requests are counted, not processor time, so a
+busy machine changes nothing."""
+import signal
+import subprocess
+import time
+import types
+
+import pytest
+from support.sabotages import Line
+from support.world import World, services, wait
+
+WATCHED = "guest-list"
+SECONDS = 35  # longer than the rests of keep-queues and of monitor
+# A second, for each program: about twice what was seen.
+MOST_STATEMENTS = 20
+MOST_WRITES = 4
+MOST_WRITES_OF = {"monitor": 20, "keep-queues": 50}  # these two look at every queue of the system
+
+
+def statements(world, daemon):
+    return world.metric(daemon, "coursegate_db_query_seconds_count")
+
+
+def health_check(world, daemon, mark, seconds):
+    return subprocess.Popen(
+        [world.program("coursegate-ctl"), "ready", "--watch", str(seconds), "--mark", mark],
+        env={**world.environment(), "ADMIN_PORT": str(world.admin_ports[daemon])},
+    )
+
+
+def measure_rates(world, lines):
+    def counts():
+        return {
+            **{(name, "writes to the broker"): line.writes for name, line in lines.items()},
+            **{(name, "statements"): statements(world, name) for name in services.daemons()},
+        }
+
+    before, began = counts(), time.monotonic()
+    wait(SECONDS)
+    return {key: (count - before[key]) / (time.monotonic() - began) for key, count in counts().items()}
+
+
+@pytest.fixture(scope="module")
+def idle():
+    """All daemons after an idle period, with their rates and logs of it, and a health check that has watched one."""
+    with World("idle_system") as world:
+        lines = {name: Line(world.amqp_url) for name in (*services.daemons(), "keep-queues")}
+        world.keep_queues(lines["keep-queues"].url)
+        world.start("sandbox")
+        for daemon in sorted(services.daemons(), key=lambda name: name != "web-gateway"):  # the others need its address
+            world.start(daemon, AMQP_URL=lines[daemon].url, STEPIK_SWEEP_SECONDS="300")
+        mark = world.log_dir / "ready"
+        assert health_check(world, WATCHED, mark, 600).wait(25) == 0  # the first check gives its verdict at once
+        watching = health_check(world, WATCHED, mark, 600)
+        try:
+            offsets = {name: len(world.log(name)) for name in lines}
+            rates = measure_rates(world, lines)
+            logs = {name: world.log(name)[offset:] for name, offset in offsets.items()}
+            yield types.SimpleNamespace(world=world, rates=rates, logs=logs, watching=watching, mark=mark)
+        finally:
+            watching.kill()
+            watching.wait()
+        world.assert_no_surprises()
+
+
+def test_idle_daemons_send_few_requests(idle):
+    for (name, what), rate in idle.rates.items():
+        print(f"{name}: {rate:.1f} {what} a second")
+        assert 0 < rate <= (MOST_STATEMENTS if what == "statements" else MOST_WRITES_OF.get(name, MOST_WRITES)), name
+
+
+def test_idle_daemons_log_no_warnings(idle):
+    """A connection that rests longer than its heartbeat would cause one."""
+    for name, log in idle.logs.items():
+        for line in log.splitlines():
+            if '"slow statement"' in line and '"rows":' in line:  # it has succeeded, on a busy machine
+                continue
+            assert '"level":"warning"' not in line and '"level":"error"' not in line, f"{name} logs {line}"
+
+
+def test_a_watching_health_check_notices_a_hanging_daemon(idle):
+    world, mark = idle.world, idle.mark
+    assert idle.watching.poll() is None, "the health check of a ready daemon ended early"
+    world.processes[WATCHED].send_signal(signal.SIGSTOP)
+    assert idle.watching.wait(25) == 1
+    assert not mark.exists()
+    world.processes[WATCHED].send_signal(signal.SIGCONT)
+    world.wait_ready(WATCHED)
+    assert health_check(world, WATCHED, mark, 600).wait(25) == 0
+    assert health_check(world, WATCHED, mark, 1).wait(25) == 0
+    assert mark.exists()

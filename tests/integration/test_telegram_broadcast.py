@@ -1,0 +1,88 @@
+"""An author writes to all students. One in twenty has blocked the bot, Telegram responds with 429 now and then, and
+telegram-bot is killed on the way. Everything runs 20 times faster than at Telegram."""
+import time
+from collections import Counter
+
+import pytest
+from support.phone import OFFSET, Phone, begin_broadcast, enrol_by_hand, link_account
+from support.world import COURSE, eventually, wait
+
+IN_HAND = 96  # messages that one daemon has on their way, at most: of these nobody knows after a kill
+FASTER, WORDS = 20, "Tomorrow at ten we meet live."
+LIMITS = {"TELEGRAM_MESSAGES_PER_SECOND": str(30 * FASTER), "TELEGRAM_CHAT_MESSAGES_PER_SECOND": str(FASTER)}
+
+
+@pytest.mark.parametrize(
+    "count", [2000, pytest.param(50_000, marks=[pytest.mark.long("telegram"), pytest.mark.optimised])]
+)
+def test_a_broadcast_reaches_everybody_once_within_the_rate_limits(world, count):
+    world.start("sandbox")
+    world.start("web-gateway")
+    world.start("telegram-bot", **LIMITS)
+    world.control("PUT", "/settings", {"telegram_time_scale": FASTER})
+    students = world.control("POST", "/students", {"count": count + 1})["students"]
+    people = [s["user"] + OFFSET for s in students]
+    author, readers = Phone(world, people[0]), people[1:]
+    world.gateway(
+        "PUT", f"/v1/courses/{COURSE}", {"title": "Sample", "stepik_client_id": "c", "stepik_client_secret": "s"}
+    )
+    made = world.gateway("POST", "/v1/users", {"email": students[0]["email"], "stepik_user_id": students[0]["user"]})[
+        "id"
+    ]
+    link_account(world, students[0]["user"], made)
+    world.gateway("PUT", f"/v1/users/{made}/roles", {"role": "author", "course_id": COURSE})
+    enrol_by_hand(world, [s["user"] for s in students[1:]])
+
+    world.control("POST", "/telegram/send-many", {"users": readers, "text": "/stopped"})
+    eventually(
+        600 + count / 100,
+        "everybody has talked with the bot",
+        lambda: world.sql("select count(*) from telegram.messages where state = 'sent'")[0][0] >= count,
+    )
+    blocked = readers[::20]
+    for person in blocked:
+        world.control("POST", "/telegram/block", {"user": person})
+    world.control("DELETE", "/telegram/ledger")
+    world.control(
+        "POST",
+        "/faults",
+        {"target": "telegram", "path": "/sendMessage", "kind": "status_429", "share": 0.005, "retry_after": 1},
+    )
+
+    began = time.monotonic()
+    begin_broadcast(world, author, WORDS)
+    for _ in range(3):
+        wait(1)
+        world.kill_and_restart("telegram-bot")
+    eventually(
+        600 + count / 50,
+        "the broadcast is over",
+        lambda: world.sql("select 1 from telegram.broadcasts where state = 'done'"),
+    )
+    took = time.monotonic() - began
+    unsure = check(world, readers, blocked)
+    world.assert_no_surprises()
+    print(
+        f"{count - len(blocked)} of {count} people in {took:.0f} s, nobody twice, {world.kills} kills; of {unsure} nobody could know"
+    )
+
+
+def check(world, readers, blocked):
+    readers = set(readers)
+    ledger = world.control("GET", "/telegram/ledger")
+    got = Counter(
+        e["chat"] for e in ledger["entries"] if e["deed"] == "sent" and WORDS in e["text"] and e["chat"] in readers
+    )
+    unsure = {
+        chat for chat, in world.sql("select chat_id from telegram.messages where lane = 2 and unsure_at is not null")
+    }
+    twice = [chat for chat, n in got.items() if n > 1]
+    lost = readers - set(blocked) - set(got) - unsure
+    assert (
+        not twice and not lost
+    ), f"twice for {len(twice)} people, e.g. {twice[:3]}; not at all for {len(lost)}, e.g. {sorted(lost)[:3]}"
+    assert (
+        len(unsure) <= world.kills * IN_HAND
+    ), f"of {len(unsure)} messages nobody knows whether they arrived: more than the kills explain"
+    assert not ledger["refused"], f"Telegram refused {ledger['refused']} messages: the limits were not kept"
+    return len(unsure)
