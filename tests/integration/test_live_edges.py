@@ -1,5 +1,5 @@
 """What a viewer of a real stream of 0.5 Mbit/s costs: at an edge, at the same nginx without the gate, and at stage
-and PostgreSQL; by HTTPS at an edge with and without the gate (decision 99), and at the nginx of deploy/production.
+and PostgreSQL; by HTTPS at an edge with and without the gate, and at the nginx of deploy/production.
 Then how many viewers one edge and two edges serve, each held to a share of a core in the place of a machine of its
 own; that part needs root. wrk plays the viewers. VIEWERS sets another size. A build with sanitizers prints the
 figures and does not judge them."""
