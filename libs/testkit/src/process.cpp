@@ -67,7 +67,7 @@ bool is_free(int port)
 
 } // namespace
 
-// An abstract Unix socket that stays open: the kernel ends the reservation with the process. tests/integration/world.py
+// An abstract Unix socket that stays open: the kernel ends the reservation with the process. tests/support/world.py
 // uses the same names.
 bool reserve_port(int port)
 {
