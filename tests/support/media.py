@@ -29,7 +29,6 @@ class Media:
             "RTMP_URL": self.rtmp_url,
             "MEDIA_DIR": str(self.folder),
             "ORIGIN_RTMP_URL": self.rtmp_url,
-            "SRT_PORTS": "{0}-{0}".format(free_port()),
             "RECORDING_MIN_FREE_PERCENT": "0",
         }  # the machine's disk may be nearly full
 
