@@ -36,4 +36,4 @@ def _build(target):
     if folder := os.environ.get("COURSEGATE_BUILD_DIR"):
         with open(pathlib.Path(folder) / "tests.lock", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)  # ninja does not lock its folder
-            subprocess.run(["ninja", "-C", folder, target], check=True, timeout=3600)
+            subprocess.run(["cmake", "--build", folder, "--target", target], check=True, timeout=3600)
