@@ -1,4 +1,4 @@
-// admin.mjs SITE PICTURES PLAN COURSE: the browser's part of tests/e2e/admin, which does what a line on stdout asks for and
+// admin.mjs SITE PICTURES PLAN COURSE: the browser's part of tests/e2e/test_admin.py, which does what a line on stdout asks for and
 // answers with a line.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// course.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/course. On the first screen the course is connected from nothing,
+// course.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_course.py. On the first screen the course is connected from nothing,
 // by ten clicks and fields at most; then, on both, its keys are given anew, and videos and rules change.
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';

@@ -1,4 +1,4 @@
-// entry.mjs SITE SANDBOX PICTURES PRODUCT PORT STUDENT: the second part of tests/e2e/shop, and its mail server. At the desk a stranger
+// entry.mjs SITE SANDBOX PICTURES PRODUCT PORT STUDENT: the second part of tests/e2e/test_shop.py, and its mail server. At the desk a stranger
 // buys by an e-mail address alone, another by Telegram. On the phone a student buys by Stepik, comes back by Telegram, and keeps one account.
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';

@@ -1,4 +1,4 @@
-// every_page.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/every_page.
+// every_page.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_every_page.py.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible, assertAccessibleOn } from './axe.mjs';
@@ -12,22 +12,22 @@ await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
 const notPages = [
-  /\/live\/recording\/download$/, // a file; tests/e2e/live recording
+  /\/live\/recording\/download$/, // a file; tests/e2e/live/test_recording.py
   /\/(stream|moves|csv|ics|ends\.ics|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
-  /^\/(app\/)?play\//, // one use each; tests/e2e/site
+  /^\/(app\/)?play\//, // one use each; tests/e2e/test_site.py
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
-  /^\/(tickets\/\{id\}|take-ticket)\//, // need a ticket; tests/e2e/shows tickets
-  /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts results
-  /^\/free\//, // needs a ticked lesson; tests/e2e/course
-  /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
+  /^\/(tickets\/\{id\}|take-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py
+  /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts/test_results.py
+  /^\/free\//, // needs a ticked lesson; tests/e2e/test_course.py
+  /^\/shop\/\{product\}\/pictures\//, // tests/e2e/test_shop.py
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
   /\/(signatures|stickers)\/|\.pdf$/, // files; tests/e2e/rewards
   /^\/events\/.*\/posters\/|\/events?\.ics$|\/reader\.js$/, // files; tests/e2e/shows
   /\/drafts\/.*\/picture$/, // a file; tests/e2e/posts
   /\.m3u8$/, // a playlist; tests/e2e/live
   /\/live\/status$/, // for the studio's script; tests/e2e/live
-  /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
-  /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
+  /^\/app(\/|$)/, // inside Telegram; tests/e2e/test_mini_app.py
+  /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/test_identities.py
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
 const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter, channels: channel, posts: post }, '{redrive_id}': redrive, '{provider}': 'transfer' };
@@ -55,7 +55,7 @@ const queries = {
 // Told so on purpose: a link that nobody made, and a form of somebody who is signed out.
 const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413, 'dead ends': 404 };
 const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add']; // who is signed in
-// Pictures of the students' main pages, in docs/pictures when asked for. tests/e2e/morning takes those of the staff.
+// Pictures of the students' main pages, in docs/pictures when asked for. tests/e2e/test_morning.py takes those of the staff.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson' };
 
 function addressOf(route) {

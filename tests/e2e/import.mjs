@@ -1,4 +1,4 @@
-// import.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/import.
+// import.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_import.py.
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';

@@ -1,5 +1,5 @@
 // invite.mjs SITE PICTURES WHO: an author makes a link and invites an address; both guests get to a playing video on a phone.
-// tests/e2e/site runs it.
+// tests/e2e/test_site.py runs it.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './axe.mjs';
 import { launch, screens, showsBriefly } from './browser.mjs';

@@ -1,4 +1,4 @@
-// The browser's part of live_chat.py: the author in the studio, a viewer in the Mini App, and a viewer without scripts.
+// The browser's part of live/test_chat.py: the author in the studio, a viewer in the Mini App, and a viewer without scripts.
 import assert from 'node:assert/strict';
 import { inBrowser } from './rewards_visits.mjs';
 

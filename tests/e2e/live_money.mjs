@@ -1,4 +1,4 @@
-// The browser's part of live_money.py: the author shows products, a viewer on the site and one in the Mini App pay.
+// The browser's part of live/test_money.py: the author shows products, a viewer on the site and one in the Mini App pay.
 import assert from 'node:assert/strict';
 import { inBrowser } from './rewards_visits.mjs';
 

@@ -1,4 +1,4 @@
-// The browser's part of live_numbers.py.
+// The browser's part of live/test_numbers.py.
 import assert from 'node:assert/strict';
 import { inBrowser } from './rewards_visits.mjs';
 

@@ -1,4 +1,4 @@
-// The browser's part of live_player.py.
+// The browser's part of live/test_player.py.
 import assert from 'node:assert/strict';
 import { inBrowser } from './rewards_visits.mjs';
 import { asked, asViewer, backstage, moves, says, video } from './watching.mjs';

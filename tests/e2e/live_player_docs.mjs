@@ -1,4 +1,4 @@
-// The pictures of a live stream in docs/pictures, for live_player.py.
+// The pictures of a live stream in docs/pictures, for live/test_player.py.
 import { inBrowser } from './rewards_visits.mjs';
 import { asked, asViewer, backstage, moves } from './watching.mjs';
 

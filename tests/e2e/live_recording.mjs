@@ -1,4 +1,4 @@
-// The browser's part of live_recording.py: the author puts the recording into a lesson, and a viewer plays it to its end.
+// The browser's part of live/test_recording.py: the author puts the recording into a lesson, and a viewer plays it to its end.
 import assert from 'node:assert/strict';
 import { inBrowser } from './rewards_visits.mjs';
 

@@ -1,4 +1,4 @@
-// The browser's part of live_studio.py: the author finds a rehearsal running, goes live, cuts, ends and opens again.
+// The browser's part of live/test_studio.py: the author finds a rehearsal running, goes live, cuts, ends and opens again.
 import assert from 'node:assert/strict';
 import { showsBriefly } from './browser.mjs';
 import { inBrowser } from './rewards_visits.mjs';

@@ -1,4 +1,4 @@
-// mini_app.mjs SITE SANDBOX TELEGRAM PICTURES WHO: the browser's part of tests/e2e/mini_app. TELEGRAM is an origin of its own
+// mini_app.mjs SITE SANDBOX TELEGRAM PICTURES WHO: the browser's part of tests/e2e/test_mini_app.py. TELEGRAM is an origin of its own
 // that this script serves: a page that shows the Mini App in a frame and plays Telegram's side.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// morning.mjs SITE PICTURES ASKED: the browser's part of tests/e2e/morning.
+// morning.mjs SITE PICTURES ASKED: the browser's part of tests/e2e/test_morning.py.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './axe.mjs';
 import { launch, screens } from './browser.mjs';

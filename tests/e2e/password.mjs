@@ -1,4 +1,4 @@
-// password.mjs SITE PICTURES PORT: the browser's part of tests/e2e/password, and its mail server. The last line it prints is
+// password.mjs SITE PICTURES PORT: the browser's part of tests/e2e/test_password.py, and its mail server. The last line it prints is
 // what must not be in a log.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// rewards_author.mjs SITE PICTURES WHAT: the browser's part of rewards_author.py.
+// rewards_author.mjs SITE PICTURES WHAT: the browser's part of rewards/test_author.py.
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { execFileSync } from 'node:child_process';

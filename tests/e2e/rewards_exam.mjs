@@ -1,4 +1,4 @@
-// rewards_exam.mjs SITE PICTURES ASKED: the browser's part of rewards_exam.py. One student uses three tries, in Russian.
+// rewards_exam.mjs SITE PICTURES ASKED: the browser's part of rewards/test_exam.py. One student uses three tries, in Russian.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './axe.mjs';
 import { launch, screens } from './browser.mjs';

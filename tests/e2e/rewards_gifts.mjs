@@ -1,4 +1,4 @@
-// rewards_gifts.mjs SITE PICTURES ASKED: the browser's part of rewards_gifts.py. The author reads Russian.
+// rewards_gifts.mjs SITE PICTURES ASKED: the browser's part of rewards/test_gifts.py. The author reads Russian.
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';

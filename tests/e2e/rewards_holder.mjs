@@ -1,4 +1,4 @@
-// rewards_holder.mjs SITE PICTURES ASKED: the browser's part of rewards_holder.py. Its people read Russian.
+// rewards_holder.mjs SITE PICTURES ASKED: the browser's part of rewards/test_holder.py. Its people read Russian.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';

@@ -1,4 +1,4 @@
-// rewards_places.mjs SITE PICTURES ASKED: the browser's part of rewards_places.py.
+// rewards_places.mjs SITE PICTURES ASKED: the browser's part of rewards/test_places.py.
 import assert from 'node:assert/strict';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';
 

@@ -1,4 +1,4 @@
-// rewards_questions.mjs SITE PICTURES ASKED: the browser's part of rewards_questions.py. The author reads Russian.
+// rewards_questions.mjs SITE PICTURES ASKED: the browser's part of rewards/test_questions.py. The author reads Russian.
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';

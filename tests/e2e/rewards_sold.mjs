@@ -1,4 +1,4 @@
-// rewards_sold.mjs SITE PICTURES ASKED: the browser's part of rewards_sold.py.
+// rewards_sold.mjs SITE PICTURES ASKED: the browser's part of rewards/test_sold.py.
 import assert from 'node:assert/strict';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';
 

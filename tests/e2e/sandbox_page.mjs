@@ -1,4 +1,4 @@
-// sandbox_page.mjs URL PICTURES SITE BOT: the browser's part of tests/e2e/sandbox_page. The script itself is the bot.
+// sandbox_page.mjs URL PICTURES SITE BOT: the browser's part of tests/e2e/test_sandbox_page.py. The script itself is the bot.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible } from './axe.mjs';

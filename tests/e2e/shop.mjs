@@ -1,4 +1,4 @@
-// shop.mjs SITE SANDBOX PICTURES SHOP STUDENTS: the browser's part of tests/e2e/shop.
+// shop.mjs SITE SANDBOX PICTURES SHOP STUDENTS: the browser's part of tests/e2e/test_shop.py.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible } from './axe.mjs';

@@ -1,4 +1,4 @@
-// The browser's part of shows_door.py.
+// The browser's part of shows/test_door.py.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';

@@ -1,4 +1,4 @@
-// The browser's part of shows_listings.py: an author makes a season, and its holder takes a place in a hall with one tap.
+// The browser's part of shows/test_listings.py: an author makes a season, and its holder takes a place in a hall with one tap.
 import assert from 'node:assert/strict';
 import { inBrowser } from './rewards_visits.mjs';
 

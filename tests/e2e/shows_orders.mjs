@@ -1,4 +1,4 @@
-// The browser's part of shows_orders.py.
+// The browser's part of shows/test_orders.py.
 import assert from 'node:assert/strict';
 import { forgetCookies } from './browser.mjs';
 import { inBrowser } from './rewards_visits.mjs';

@@ -1,4 +1,4 @@
-// The browser's part of shows_selling.py: an author announces a show without JavaScript, and a stranger in another zone buys tickets.
+// The browser's part of shows/test_selling.py: an author announces a show without JavaScript, and a stranger in another zone buys tickets.
 import assert from 'node:assert/strict';
 import { forgetCookies } from './browser.mjs';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';

@@ -1,4 +1,4 @@
-// shows_tickets.mjs SITE PICTURES ASKED: the browser's part of shows_tickets.py.
+// shows_tickets.mjs SITE PICTURES ASKED: the browser's part of shows/test_tickets.py.
 import { inBrowser } from './rewards_visits.mjs';
 
 const [site, , given] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-// The browser's part of shows_waiting.py.
+// The browser's part of shows/test_waiting.py.
 import assert from 'node:assert/strict';
 import { forgetCookies } from './browser.mjs';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';

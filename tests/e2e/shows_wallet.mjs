@@ -1,4 +1,4 @@
-// The browser's part of shows_wallet.py. Prints the events of the calendars as ical.js reads them.
+// The browser's part of shows/test_wallet.py. Prints the events of the calendars as ical.js reads them.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import ICAL from 'ical.js';

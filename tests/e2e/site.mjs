@@ -1,4 +1,4 @@
-// site.mjs SITE SANDBOX PICTURES STUDENTS: the browser's part of tests/e2e/site.
+// site.mjs SITE SANDBOX PICTURES STUDENTS: the browser's part of tests/e2e/test_site.py.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible, assertAccessibleOn } from './axe.mjs';
@@ -185,7 +185,7 @@ async function profile(page, look) {
   await page.goto(`${site}/dashboard`);
 }
 
-await onEachScreen(site, async (page, screen) => {
+async function visitOnScreen(page, screen) {
   const student = students[screen];
   const look = async (name) => {
     await assertAccessibleOn(screen, page, name);
@@ -284,11 +284,9 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('heading', { name: 'Sign in' }).waitFor();
   await page.goto(`${site}/dashboard`);
   assert.match(page.url(), /\/login\?next=%2Fdashboard$/);
-}, [/the server responded with a status of (403|404|410|422)/], // what is refused on purpose
-[sandbox]); // Boomstream's player, in its frame
+}
 
-const browser = await launch();
-try {
+async function visitAsNewcomer(browser) {
   // From the sign-in page to the playing video: two taps on our pages, and one at Stepik.
   const phone = await (await browser.newContext({ ...screens.phone, locale: 'en-GB' })).newPage();
   phone.setDefaultTimeout(120_000);
@@ -318,7 +316,9 @@ try {
   await assertAccessible(phone, 'the page of a finished course');
   await phone.screenshot({ path: `${pictures}/site-phone-result.png`, fullPage: true, scale: 'css' });
   await phone.close();
+}
 
+async function visitWithoutScripts(browser) {
   // Without scripts: the same way, and a reload shows what has moved.
   const context = await browser.newContext({ javaScriptEnabled: false, locale: 'en-GB' });
   const page = await context.newPage();
@@ -337,6 +337,15 @@ try {
   await page.getByRole('button', { name: /^Watch/ }).click();
   await page.frameLocator('iframe.player').getByText('Смотреть').waitFor();
   console.log('script-less: the video is in its frame');
-} finally {
-  await browser.close();
+}
+
+// Only the students that the test names make their visits.
+if (students.desk) {
+  await onEachScreen(site, visitOnScreen, [/the server responded with a status of (403|404|410|422)/], // what is refused on purpose
+    [sandbox]); // Boomstream's player, in its frame
+}
+for (const [name, visit] of [['newcomer', visitAsNewcomer], ['script-less', visitWithoutScripts]]) {
+  if (!students[name]) continue;
+  const browser = await launch();
+  await visit(browser).finally(() => browser.close());
 }

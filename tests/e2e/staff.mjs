@@ -1,4 +1,4 @@
-// The browser's part of tests/e2e/staff: node staff.mjs SITE PICTURES LESSON QUEUE
+// The browser's part of tests/e2e/test_staff.py: node staff.mjs SITE PICTURES LESSON QUEUE
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { onEachScreen, unfold } from './browser.mjs';

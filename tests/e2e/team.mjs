@@ -1,4 +1,4 @@
-// An author invites a curator, who accepts, helps and leaves. Part of tests/e2e/staff: node team.mjs SITE PICTURES
+// An author invites a curator, who accepts, helps and leaves. Part of tests/e2e/test_staff.py: node team.mjs SITE PICTURES
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { forgetCookies, onEachScreen } from './browser.mjs';

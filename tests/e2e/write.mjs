@@ -1,4 +1,4 @@
-// Letters to students, a part of tests/e2e/staff with a mail server of its own: node write.mjs SITE PICTURES WHAT
+// Letters to students, a part of tests/e2e/test_staff.py with a mail server of its own: node write.mjs SITE PICTURES WHAT
 // Of the four students who are stuck, Olga has the bot, Petro and Rita have only e-mail, and Sam wants no letters.
 import assert from 'node:assert/strict';
 import { SMTPServer } from 'smtp-server';

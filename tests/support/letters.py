@@ -1,4 +1,4 @@
-"""Students to write to, and the API of letters: parts of tests/e2e/staff."""
+"""Students to write to, and the API of letters: parts of tests/e2e/test_staff.py."""
 from support.phone import OFFSET, Phone, link_account
 from support.world import COURSE, Failed, eventually
 

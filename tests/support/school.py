@@ -1,12 +1,12 @@
 """A running school with the sample course, for the tests of rewards and box-office."""
-from support.node import run_node
-from support.world import BOT_TOKEN, COURSE, ROOT, eventually, free_port
+from support.node import PICTURES, run_node
+from support.world import BOT_TOKEN, COURSE, eventually, free_port
 
 AUTHOR = "author@example.org"
 
 
 class School:
-    PICTURES = ROOT / ".local" / "pictures"
+    PICTURES = PICTURES
 
     def __init__(self, world, daemons=("rewards", "billing", "telegram-bot"), **settings):
         """Starts the main job and `daemons`. `settings` are those of single daemons: rewards={"NAME": "value"}."""

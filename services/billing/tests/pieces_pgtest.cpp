@@ -1,4 +1,4 @@
-// Several pieces in one order, their return one by one, and free orders. tests/e2e/shows_orders.py has the pages.
+// Several pieces in one order, their return one by one, and free orders. tests/e2e/shows/test_orders.py has the pages.
 #include "small_shop.hpp"
 
 #include "storage/disputes.hpp"

@@ -1,5 +1,5 @@
 // The pages about courses; Stepik and Boomstream are played by one small server. Against the sandbox, in a
-// browser: tests/e2e/course.
+// browser: tests/e2e/test_course.py.
 #include "classroom.hpp"
 
 #include "handlers/boundary/gateway.hpp"

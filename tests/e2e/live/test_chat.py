@@ -1,0 +1,187 @@
+"""The chat: batches through the real edge, limits, moderation, accounts, and the pages in a browser."""
+import csv
+import io
+import json
+import re
+import uuid
+
+import pytest
+
+from support import box_office
+from support.chat import Reader, admit, moderate, say, tap
+from support.refusals import refusal
+from support.stage import add_live_show, go_live
+from support.world import BOT_TOKEN, COURSE, call, eventually
+
+
+@pytest.fixture
+def show(school):
+    school.world.sql(
+        "delete from stage.bans"
+    )  # a ban holds for the whole course, and the studio lists those of other tests
+    return add_live_show(school, kinds=(("Эфир", "0", None),))
+
+
+@pytest.fixture
+def anna(school, show):
+    return admit(school, show)
+
+
+@pytest.fixture
+def troll(school, show):
+    """A viewer whose name pretends to be the author's."""
+    return admit(school, show, "Автор", "курса")
+
+
+@pytest.fixture
+def host(school):
+    return box_office.seller(school)
+
+
+def sees(reader, what, probe):
+    eventually(120, what, lambda: reader.read().batch["n"] > 0 and probe(reader))
+
+
+def test_messages_and_reactions_arrive_once_in_batches(school, show, anna, host):
+    reader = Reader(school, anna, show)
+    once = str(uuid.uuid4())
+    first = say(anna, show, "<b>Привет</b>", once)
+    assert say(anna, show, "<b>Привет</b>", once) == first and first["message"]["name"] == "Анна П.", first
+    assert "error" in say(anna, show, " ") and "error" in say(anna, show, "я" * 301)
+    assert say(host, show, "Начинаем")["message"].items() >= {"name": "Вера Иванова", "is_staff": True}.items()
+    assert (
+        tap(anna, show, once, heart="3")
+        == tap(anna, show, once, heart="3")
+        == tap(host, show, heart="1", clap="2")
+        == {}
+    )
+    assert "error" in tap(host, show, heart="31")
+    sums = {"heart": 4, "clap": 2, "fire": 0, "laugh": 0}
+    sees(
+        reader,
+        "two messages and the sums",
+        lambda r: r.texts() == ["<b>Привет</b>", "Начинаем"] and r.batch["reactions"] == sums,
+    )
+    assert anna.id not in json.dumps(reader.shown) and "@" not in json.dumps([reader.shown, reader.batch])
+    assert "&lt;b&gt;Привет" in anna.get(f"/live/{show['show_id']}/chat")
+
+    # A number that was refused as too early serves its batch later. A quiet chat closes batches, too.
+    early = reader.batch["n"] + 50
+    assert reader.ask(early)[0] == 404 and reader.ask(10**11)[0] == 404
+    assert call(reader.edge, "GET", f"/media/{'x' * 32}/{show['show_id']}/batch/0")[0] == 403
+    school.world.sql(
+        "update stage.chats set n = %s, closed_at = now() - interval '6 seconds' where show_id = %s",
+        early - 1,
+        show["show_id"],
+    )
+    assert reader.ask(early)[1]["n"] >= early
+    caught_up = eventually(
+        120, "an old number gives all since", lambda: (batch := reader.ask(1)[1])["n"] >= early and batch
+    )
+    assert [m["number"] for m in caught_up["messages"]] == [1, 2], caught_up
+
+
+def test_moderation_and_rate_limits(school, show, anna, troll, host):
+    reader = Reader(school, anna, show)
+    say(anna, show, "Привет")
+    say(host, show, "Начинаем")
+    world, api = school.world, f"/v1/streams/{show['show_id']}"
+    assert [say(troll, show, text)["message"]["name"] for text in ("спам", "ещё спам")] == [None, None]  # "Автор курса"
+    sees(reader, "the spam", lambda r: 4 in r.shown)
+    assert refusal(moderate, anna, show, hide="3") and refusal(say, box_office.add_person(school), show, "без билета")
+    world.gateway("DELETE", f"{api}/messages/3", expect=(204,))
+    sees(reader, "a message vanishes", lambda r: list(r.shown) == [1, 2, 4])
+    assert "error" in moderate(host, show, ban="2")
+    ban = world.gateway("POST", f"{api}/bans", {"number": 4})
+    assert "закрыли вам чат" in say(troll, show, "я вернулся")["error"] and "error" in tap(troll, show, fire="1")
+    sees(Reader(school, troll, show), "the banned viewer reads on, without the spam", lambda r: list(r.shown) == [1, 2])
+    world.gateway("DELETE", f"{api}/bans/{ban['ban_id']}", expect=(204,))
+    assert "message" in say(troll, show, "извините")
+
+    world.gateway("PUT", f"{api}/chat/rules", {"slow_seconds": 600, "is_questions_only": True}, expect=(204,))
+    assert (
+        "только вопросы" in say(anna, show, "Ясно")["error"] and "Медленный режим" in say(anna, show, "Можно?")["error"]
+    )
+    assert "message" in say(host, show, "Ведущим можно")
+    moderate(host, show, slow_seconds="0")
+    world.sql(
+        "select stage.append_message(%s, %s, false, 'раз', null) from generate_series(1, 5);"
+        "update stage.messages set sent_at = now() + interval '1 hour' where user_id = %s",
+        show["show_id"],
+        troll.id,
+        troll.id,
+    )
+    assert "Слишком часто" in say(troll, show, "шесть")["error"]
+    world.gateway("POST", f"{api}/bans", {"number": 5})
+
+    rows = list(csv.reader(io.StringIO(host.get(f"/admin/events/{show['show_id']}/live/chat/csv")), delimiter=";"))
+    assert rows[3][2:] == ["Зритель 3", "false", "спам", "", "true"] and len(rows) == 12, rows
+    assert world.gateway("GET", f"{api}/chat?limit=2&cursor=2")["next_cursor"] == "4"
+
+
+def test_messages_and_bans_follow_merged_and_erased_accounts(school, show, anna, troll):
+    reader, spam = Reader(school, anna, show), say(troll, show, "спам")["message"]
+    school.world.gateway("POST", f"/v1/streams/{show['show_id']}/bans", {"number": spam["number"]})
+    world, other = school.world, admit(school, show, "Борис", "Орлов")
+    number = say(other, show, "Забудьте меня")["message"]["number"]
+    sees(reader, "the last message", lambda r: number in r.shown)
+    world.gateway("POST", f"/v1/users/{other.id}/merge", {"from": troll.id, "dry_run": False, "reason": "one person"})
+    eventually(
+        120,
+        "the ban has moved",
+        lambda: world.sql("select 1 from stage.bans where user_id = %s and course_id = %s", other.id, COURSE),
+    )
+    kept = json.dumps(
+        world.sql("select data from stage.v_personal_data where user_id = %s", other.id), ensure_ascii=False
+    )
+    assert all(word in kept for word in ("спам", "Забудьте меня", "chat_ban")), kept
+    world.gateway("DELETE", f"/v1/users/{other.id}", {"reason": "asked for it"}, expect=(200, 204))
+    sees(reader, "the erased person's message vanishes", lambda r: number not in r.shown)
+    assert world.sql(
+        "select name, text, user_id from stage.messages where show_id = %s and number = %s", show["show_id"], number
+    ) == [(None, "", None)]
+
+
+def test_chat_by_the_api(school, show):
+    person = admit(school, show)
+    key = re.search(
+        r"cgk_[\w-]{20,}", person.send("/profile/api-keys", "/profile/api-keys", name="chat", **{"scope-me": "on"})
+    )[0]
+
+    def ask(method, path, body=None, once=None):
+        return call(school.world.gateway_url, method, f"/v1/me/streams/{show['show_id']}/{path}", body, key, once=once)
+
+    said = ask("POST", "messages", {"text": "Из программы"}, once="one")
+    assert said[0] == 201 and ask("POST", "messages", {"text": "Из программы"}, once="one") == said, said
+    assert ask("POST", "messages", {"text": "Я автор", "is_staff": True})[1]["field"] == "is_staff"
+    assert ask("POST", "reactions", {"laugh": 2})[0] == 204
+    chat = ask("GET", "chat")[1]
+    assert chat["messages"][-1] == said[1] and chat["reactions"]["laugh"] == 2, chat
+
+
+def test_chat_in_the_studio_the_mini_app_and_without_javascript(school, show):
+    in_app, plain = admit(school, show, "Олег", "Сидоров"), admit(school, show, "Мария", "Ким")
+    school.browse(
+        "live_chat.mjs",
+        show=show["show_id"],
+        host=school.sign_in_link(box_office.SELLER),
+        plain=school.sign_in_link(plain.email),
+        bot=BOT_TOKEN,
+        telegram=box_office.add_telegram(school, in_app).id,
+    )
+
+
+def test_chat_closes_a_quarter_of_an_hour_after_the_stream(school, show, anna):
+    go_live(school, show)
+    go_live(school, show, "over")
+    school.world.sql("update tickets.shows set recording_days = 0 where show_id = %s", show["show_id"])
+    assert "message" in say(anna, show, "Спасибо!")
+    sees(
+        Reader(school, anna, show),
+        "the chat goes on after the end",
+        lambda r: r.batch["state"] == "over" and "Спасибо!" in r.texts(),
+    )
+    school.world.sql(
+        "update stage.streams set ended_at = now() - interval '16 minutes' where show_id = %s", show["show_id"]
+    )
+    assert "закрывается" in say(anna, show, "Поздно")["error"]

@@ -1,0 +1,179 @@
+"""One short stream as its viewers see it (live_player.mjs): the countdown, the picture on the site, in the Mini App and
+without JavaScript, a second device, a returned ticket, a break, the end and the recording.
+tests/e2e/test_live_picture.py measures the times."""
+import re
+import urllib.error
+import urllib.request
+import uuid
+
+from shop import put_on_sale
+from support.backstage import Backstage, refund
+from support.box_office import add_person, add_telegram, buy, seller
+from support.chat import admit, say
+from support.stage import add_live_show, go_live
+from support.tickets import notices
+from support.world import BOT_TOKEN, COURSE, eventually
+
+TITLE = "Как устроены генераторы в Python"
+SLIDE = "color=0x161b26:size=1280x720:rate=15" + "".join(
+    f",drawtext=font={font}:text='{text}':fontsize={size}:fontcolor={colour}:x={x}:y={y}"
+    for font, text, size, colour, x, y in (
+        ("Sans", "Генератор помнит своё место", 60, "0xe6eaf1", 140, 150),
+        ("Mono", r"def countdown(n)\:", 52, "0x8db4ff", 140, 290),
+        ("Mono", r"while n > 0\:", 52, "0xf2b861", 264, 366),
+        ("Mono", "yield n", 52, "0x6fd397", 388, 442),
+        ("Mono", "n -= 1", 52, "0xe6eaf1", 388, 518),
+    )
+)
+
+
+def as_stranger(world, path):
+    try:
+        got = urllib.request.urlopen(
+            urllib.request.Request(world.gateway_url + path, headers={"Accept-Language": "ru"}), timeout=120
+        )
+    except urllib.error.HTTPError as no:
+        got = no
+    with got:
+        return got.status, got.headers, got.read().decode()
+
+
+def test_page_without_a_ticket_offers_one_and_hides_course_shows(school):
+    show, outsider = add_live_show(school, title=TITLE), add_person(school)
+    world, path = school.world, f"/live/{show['show_id']}"
+    status, headers, page = as_stranger(world, path + "?from=post-1")
+    assert (
+        status == 200 and f'href="{show["path"]}?from=post-1">Взять билет' in page and f"/login?next={path}" in page
+    ), page
+    assert (
+        f"media-src 'self' blob: {school.media.edge_url};" in headers["Content-Security-Policy"]
+        and "microphone=()" in headers["Permissions-Policy"]
+    )
+    assert "media-src" not in as_stranger(world, show["path"])[1]["Content-Security-Policy"]
+    page = outsider.get(path)
+    assert "Взять билет" in page and not re.search(r'<video|href="/live"|/login', page), page
+    assert "нет эфиров" in outsider.get("/live")
+    hidden = add_live_show(school, kinds=(), minutes=600, audience="course", title="Только для курса")["show_id"]
+    unknown = str(uuid.uuid4())
+    (status, _, page), (_, _, other) = (as_stranger(world, f"/live/{one}") for one in (hidden, unknown))
+    assert status == 404 and page.replace(hidden, unknown) == other
+
+
+def test_page_of_a_cancelled_ended_or_missed_stream(school):
+    """What people read, and can buy, when a show has no stream for them."""
+    world, student = school.world, school.enrol()
+    world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
+    few = add_live_show(school, kinds=(), minutes=600, audience="course", places=5)
+    eventually(
+        120,
+        "the student is enrolled",
+        lambda: world.sql("select from tickets.v_show_insiders where user_id = %s", student["id"]),
+    )
+    world.sql("update accounts.users set locale = 'ru', locale_known = true where id = %s", student["id"])
+    visitor = world.visitor(student["email"])
+    assert "Взять билет" in visitor.get(f"/live/{few['show_id']}")
+    world.gateway("POST", f"/v1/shows/{few['show_id']}/cancellation", {"refund": False})
+    assert all("отменено" in person.get(f"/live/{few['show_id']}") for person in (visitor, seller(school)))
+
+    show = add_live_show(school, kinds=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
+    world.sql("update tickets.kinds set recording_days = 0 where kind_id = %s", show["kinds"][1]["kind_id"])
+    buy(school, visitor := add_person(school), show)
+
+    def on_sale(state):
+        go_live(school, show, state)
+        return [
+            world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["kind_id"])[0][0]
+            for kind in show["kinds"]
+        ]
+
+    assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [
+        [True, True],
+        [True, False],
+        [True, True],
+        [True, True],
+        [False, False],
+    ]
+    assert "Билетов в продаже нет" in as_stranger(world, show["path"])[2] and "/live/" not in seller(school).get(
+        few["path"]
+    )
+    go_live(school, show, "waiting")
+    world.sql(
+        "update tickets.shows set starts_at = now() - interval '2 days', ends_at = now() - interval '1 day' where show_id = %s",
+        show["show_id"],
+    )
+    assert "эфира не было" in visitor.get(f"/live/{show['show_id']}")
+
+
+def test_guests_are_notified_again_when_a_postponed_stream_begins(school):
+    show, guest = add_live_show(school, kinds=(("Эфир", "0", None),)), add_person(school)
+    buy(school, guest, show)
+    for nth in (1, 2):
+        go_live(school, show)
+        eventually(
+            120,
+            f"the guest has notice {nth}",
+            lambda nth=nth: nth
+            == sum(reader == guest.id for reader, _, _ in notices(school.world, f"stream_began/{show['show_id']}%")),
+        )
+        go_live(school, show, "waiting")
+        school.world.sql(
+            "delete from stage.live_guests where show_id = %s", show["show_id"]
+        )  # as when the new date is far
+    school.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+
+
+def take_pictures(school, docs):
+    """For docs/pictures: a stream with a slide, a chat and an offer."""
+    show = add_live_show(school, kinds=(("Эфир", "0", None),), title=TITLE)
+    go_live(school, show)
+    product = put_on_sale(
+        seller(school), {"RUB": "4900"}, title="Python с наставником", **{f"opens-{COURSE}.0.0": "on"}
+    )
+    school.world.gateway("PATCH", f"/v1/streams/{show['show_id']}/sales", {"product_id": product})
+    for name, text in (
+        ("Игорь", "Добрый вечер! Видно и слышно отлично"),
+        ("Мария", "А чем генератор лучше списка?"),
+        ("Олег", "Он не держит всё в памяти, только текущее значение"),
+        ("Дарья", "Наконец-то поняла yield, спасибо!"),
+    ):
+        say(admit(school, show, name, ""), show, text)
+    Backstage(school, show, source=SLIDE).browse(
+        "live_player_docs.mjs",
+        {},
+        docs=str(docs),
+        links=[school.sign_in_link(one.email) for one in (admit(school, show), admit(school, show, "Борис"))],
+    )
+
+
+def test_viewers_watch_from_the_countdown_to_the_recording(school, docs):
+    if docs:
+        take_pictures(school, docs)
+    world = school.world
+    show = add_live_show(school, title=TITLE)
+    people = anna, boris, vera, gleb = [
+        add_person(school, name, "") for name in ("Анна", "Борис", "Вера", "Глеб")
+    ]  # Gleb never comes
+    annas_phone, app, phone = (add_telegram(school, person) for person in (anna, boris, gleb))
+    ticket = [buy(school, person, show) for person in people][1][0]
+    world.sql("update accounts.users set time_zone = 'Europe/Moscow' where id = %s", anna.id)
+    eventually(120, "the menu has the stream", lambda: 'href="/live"' in gleb.get("/profile"))
+    phone.send("/start")
+    eventually(
+        120,
+        "the bot's menu has the stream",
+        lambda: any(text == "Эфир" for m in phone.messages() for text, *_ in phone.buttons(m)),
+    )
+    Backstage(school, show, size="320x180").browse(
+        "live_player.mjs",
+        {"refund": lambda: refund(world, ticket)},
+        bot=BOT_TOKEN,
+        telegram=app.id,
+        links=[school.sign_in_link(person.email) for person in (anna, anna, vera)],
+    )
+    notice = phone.sees("Мы в эфире", show["title"])
+    assert f"/live/{show['show_id']}" in str(phone.buttons(notice))
+    assert [sum("Мы в эфире" in m.get("text", "") for m in one.messages()) for one in (phone, annas_phone)] == [
+        1,
+        0,
+    ], "Anna had the page open"
+    eventually(120, "the menu has no stream", lambda: 'href="/live"' not in anna.get("/profile"))

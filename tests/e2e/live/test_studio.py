@@ -1,0 +1,183 @@
+"""The studio: a rehearsal with a real encoder, the author's buttons in a browser, the origin's hooks, and what the
+clock does to a stream."""
+import http.client
+import uuid
+
+import pytest
+
+from support import box_office
+from support.media import Encoder
+from support.refusals import refusal
+from support.stage import add_live_show, go_live, stream_address
+from support.studio import Studio
+from support.tickets import notices
+from support.world import COURSE, eventually
+
+
+def hook(school, name, form):
+    """Calls stage as the origin does. Returns the status and the body."""
+    connection = http.client.HTTPConnection("127.0.0.1", school.media.gate_port, timeout=120)
+    connection.request("POST", f"/hooks/{name}", f"app=live&call=publish&{form}", {"X-Media-Token": school.media.token})
+    answer = connection.getresponse()
+    return answer.status, answer.read()
+
+
+def takes(school, address):
+    name, key = address.rsplit("/", 1)[1].split("?")
+    return hook(school, "publish", f"clientid=999999&name={name}&{key}")[0] == 200
+
+
+@pytest.fixture
+def studio(school):
+    return Studio(school, add_live_show(school, minutes=120))
+
+
+@pytest.fixture
+def address(school, studio):
+    """Where the encoder sends to. Its key may be in no log."""
+    address = stream_address(school, {"show_id": studio.id})
+    yield address
+    key = address.split("key=")[1]
+    assert not [name for name in ("stage", "origin", "web-gateway") if key in school.world.log(name)]
+
+
+@pytest.fixture
+def encoder(studio, address):
+    """A running encoder, which makes the stream a rehearsal."""
+    with Encoder(address) as encoder:
+        studio.becomes("rehearsal")
+        yield encoder
+
+
+@pytest.mark.usefixtures("encoder")
+def test_wrong_keys_do_not_displace_the_encoder(school, studio, address):
+    key, encoder = address.split("key=")[1], studio.column("encoder_id")
+    other = add_live_show(school, minutes=600)
+    others_key = stream_address(school, other).split("key=")[1]
+    for form in (
+        f"name={studio.id}",
+        f"name={studio.id}&key={'0' * 32}",
+        f"name={uuid.uuid4()}&key={key}",
+        f"name={studio.id}&key={others_key}",
+        f"name={studio.id.upper()}&key={key}",
+        f"name={studio.id}&key={others_key}&name={other['show_id']}",
+        f"name={studio.id}&key=x&clientid={encoder}",
+    ):
+        assert hook(school, "publish", f"clientid=999999&{form}") == (403, b""), form
+        hook(school, "published", f"clientid=999999&{form}")
+    assert studio.column("encoder_id") == encoder
+
+
+@pytest.mark.usefixtures("encoder")
+def test_only_staff_who_sell_the_course_see_the_key(school, studio, address):
+    world, key = school.world, address.split("key=")[1]
+    support, member = box_office.add_person(school), box_office.add_person(school)
+    world.gateway("PUT", f"/v1/users/{support.id}/roles", {"role": "support"})
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id
+    )
+    page = world.visitor(support.email).get(studio.page)
+    assert "Репетиция" in page and key not in page and "/live/start" not in page
+    assert key in world.visitor(member.email).get(studio.page)
+    rival = box_office.add_person(school)
+    world.gateway(
+        "PUT", "/v1/courses/9090", {"title": "Чужой курс", "stepik_client_id": "c", "stepik_client_secret": "s"}
+    )
+    world.gateway("PUT", f"/v1/users/{rival.id}/roles", {"role": "author", "course_id": 9090})
+    for path in (studio.page, f"{studio.page}/status"):
+        assert ": 404" in refusal(world.visitor(rival.email).get, path)
+
+
+def test_key_is_replaced_when_its_reader_leaves_the_team(school):
+    """Of two members who leave, one has seen the key."""
+    world, show = school.world, add_live_show(school, minutes=600)
+    reader, other = (box_office.add_person(school) for _ in range(2))
+    for member in (reader, other):
+        world.sql(
+            "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')",
+            COURSE,
+            member.id,
+        )
+    address = stream_address(school, show)
+    assert address.split("key=")[1] in reader.get(Studio(school, show).page)
+    assert world.sql("select user_id::text from stage.key_readers where show_id = %s", show["show_id"]) == [
+        (reader.id,)
+    ]
+    world.sql("delete from accounts.team_members where user_id in (%s, %s)", reader.id, other.id)
+    eventually(120, "the author is told of the new key", lambda: notices(world, f"stream-key/{show['show_id']}/%"))
+    assert not takes(school, address) and stream_address(school, show) != address
+
+
+def test_state_follows_the_schedule(school):
+    show = add_live_show(school, minutes=600)
+    stream_address(school, show)  # creates the stream
+    world, studio = school.world, Studio(school, show)
+
+    def after(starts_in, state=None, since="0"):
+        """The state once the show starts in `starts_in` minutes, and has been `state` for `since` minutes."""
+        if state:
+            go_live(school, show, state)
+        world.sql(
+            """update tickets.shows set starts_at = now() + %s * interval '1 minute', ends_at = now() + (%s + 120) * interval '1 minute'
+                       where show_id = %s;
+                     update stage.streams set state_since = now() - %s::integer * interval '1 minute' where show_id = %s;
+                     select stage.advance_streams()""",
+            starts_in,
+            starts_in,
+            studio.id,
+            since,
+            studio.id,
+        )
+        return studio.status()["state"]
+
+    assert studio.do("start", 409)["error"] == studio.do("end", 409)["error"] == "stream_state"
+    assert [after(10, "rehearsal"), after(-1)] == ["rehearsal", "live"]
+    address = stream_address(school, show)
+    assert [after(-60, "away", 20), after(-20, since=40), after(-60, since=40)] == ["away", "away", "over"]
+    assert not takes(school, address) and world.gateway("GET", f"{studio.api}/key")["key"] is None
+    assert studio.do("reopen")["state"] == "away" and not takes(school, address)
+    assert after(24 * 60) == "waiting"  # put off
+    assert after(-9 * 60) == "waiting" and world.gateway("GET", f"{studio.api}/key")["key"] is None
+    assert studio.do("end")["state"] == "over" and studio.do("reopen", 409)
+    assert after(48 * 60) == "waiting"
+    address = stream_address(school, show)
+    world.sql("update tickets.shows set state = 'cancelled' where show_id = %s", studio.id)
+    assert studio.status()["state"] == "over" and not takes(school, address) and studio.do("reopen", 409)
+
+
+def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address, encoder):
+    world = school.world
+    assert "В студию" in school.seller.get("/admin")
+    got = studio.arrival()
+    assert [got[name] for name in ("width", "height", "frame_rate", "video_codec", "audio_codec")] == [
+        320,
+        180,
+        15,
+        "H264",
+        "AAC",
+    ], got
+    assert -25 < got["peak_db"] < -10 and got["kbit_per_second"] > 0, got  # ffmpeg's tone has -18 dB
+    school.browse("live_studio.mjs", link=school.sign_in_link(box_office.SELLER), page=studio.page, address=address)
+    eventually(120, "the encoder is cut off", encoder.is_refused)
+    assert not takes(school, address)
+
+    world.sql("update stage.streams set state_since = now() - interval '3 minutes' where show_id = %s", studio.id)
+    studio.do("new-key")  # wakes the daemon
+    eventually(
+        120,
+        "the author is told of the absence",
+        lambda: world.sql(
+            "select 1 from telegram.wanted_notices n join accounts.users u on u.id = n.user_id where fact like %s and u.email = %s",
+            f"%stream-away/{studio.id}/%",
+            box_office.SELLER,
+        ),
+    )
+    studio.do("end")
+    eventually(
+        120,
+        "the deeds are in the audit log",
+        lambda: world.sql(
+            "select 1 from accounts.audit_log where target like %s having count(distinct what) = 4",
+            f"%/stream/{studio.id}",
+        ),
+    )

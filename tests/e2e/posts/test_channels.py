@@ -1,0 +1,310 @@
+"""The author's side of channels: connecting one, selling and giving it, and what happens when the bot loses it."""
+import contextlib
+import re
+
+import pytest
+
+from support import channels as tg
+from support.box_office import add_person, add_show, buy, pay
+from support.club import sell_channel
+from support.refusals import refusal
+from support.world import COURSE, eventually
+
+OTHER_COURSE = 3700
+
+
+def add_author(school, *courses):
+    """A signed-in author of the courses, with a `phone`."""
+    author = add_person(school, locale="en")
+    for course in courses:
+        school.world.gateway("PUT", f"/v1/users/{author.id}/roles", {"role": "author", "course_id": course})
+    author.phone = tg.with_telegram(school, {"id": author.id})
+    return author
+
+
+def stored(world, chat, condition="true"):
+    """The channel's id, once its row meets the condition."""
+    return eventually(
+        120,
+        f"the channel has {condition}",
+        lambda: world.sql(f"select channel_id::text from telegram.channels where chat_id = %s and {condition}", chat),
+    )[0][0]
+
+
+def reasons(world, channel, person):
+    return {
+        why
+        for why, in world.sql(
+            "select why from telegram.channel_rights() where channel_id = %s and user_id = %s", channel, person
+        )
+    }
+
+
+@contextlib.contextmanager
+def undone(world):
+    """What the block changes by SQL is taken back, and no daemon sees it."""
+    world.sql("begin")
+    try:
+        yield
+    finally:
+        world.sql("rollback")
+
+
+@pytest.fixture(scope="module")
+def rival(school):
+    """The author of another course."""
+    world = school.world
+    world.sql(
+        "insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_box)"
+        " values (%s, 'Drawing', 'admin', 'paused', 'x', 'x')",
+        OTHER_COURSE,
+    )
+    yield add_author(school, OTHER_COURSE)
+    world.sql("delete from telegram.channels where course_id = %s", OTHER_COURSE)
+
+
+@pytest.fixture(scope="module")
+def author(school):
+    author = add_author(school, COURSE)
+    yield author
+    school.world.sql("delete from telegram.channels where added_by = %s", author.phone.id)
+
+
+@pytest.fixture
+def chat(school, author):
+    """Telegram's id of a channel that the author has connected."""
+    chat = tg.add_channel(school, author.phone, title="Club")
+    stored(school.world, chat, f"course_id = {COURSE}")
+    return chat
+
+
+@pytest.fixture
+def channel(school, chat):
+    return stored(school.world, chat)
+
+
+def test_adding_the_bot_connects_the_channel(school, author, rival):
+    world = school.world
+    eventually(
+        120,
+        "the page has the link that adds the bot",
+        lambda: "t.me/sandbox_bot?startchannel&amp;admin=post_messages" in author.get("/admin/channels"),
+    )
+    chat = tg.add_channel(school, author.phone, title="Club <b>", rights=("post_messages",))
+    told = author.phone.sees("“Club <b>” is connected to the course", "lack some rights", limit=120)
+    channel = stored(world, chat)
+    path = f"/admin/channels/{channel}"
+    assert author.phone.buttons(told)[0][2].endswith(path)
+    page = author.get(path)
+    assert "Add subscribers" in page and "Post messages" not in page and "new-product" not in page
+    assert channel not in rival.get("/admin/channels") and " 404 " in refusal(lambda: rival.get(path))
+
+    tg.set_rights(school, chat)
+    tg.post_by_hand(school, chat, "/start")
+    tg.change_chat(school, chat, title="Club")
+    stored(world, chat, "title = 'Club' and can_invite and can_restrict")
+    assert "lacks rights" not in author.get(path) and tg.posts_in(school, chat) == []
+
+
+def test_public_channel_cannot_be_sold(school, author):
+    chat = tg.add_channel(school, author.phone, username="open_club")
+    path = f"/admin/channels/{stored(school.world, chat)}"
+    page = author.get(path)
+    assert "be sold or given" in page and "new-product" not in page and f'action="{path}/check"' in page
+    csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
+    assert "be sold or given" in refusal(lambda: author.get(path, {"csrf": csrf, "deed": "give", "with_course": "on"}))
+    tg.change_chat(school, chat, username="")
+    # The check passes over a channel whose update the bot is storing at that moment.
+    eventually(
+        120, "the check finds the channel closed", lambda: "new-product" in author.get(f"{path}/check", {"csrf": csrf})
+    )
+
+
+def test_bot_is_silent_in_a_group_and_follows_its_upgrade(school, author):
+    world = school.world
+    talker = tg.stranger(school)
+    chat = tg.add_channel(school, author.phone, kind="group", people=[talker])
+    channel = stored(world, chat)
+    world.control("POST", "/telegram/send", {"user": talker.id, "chat": chat, "text": "hello, all"})
+    moved = tg.upgrade(school, chat)
+    assert stored(world, moved, f"channel_id = '{channel}' and can_invite and course_id = {COURSE}")
+    assert world.sql("select from telegram.messages where chat_id in (%s, %s)", chat, moved) == []
+    assert world.sql("select from telegram.telegram_users where telegram_id = %s", talker.id) == []
+
+
+def test_author_of_two_courses_chooses_one(school, author, rival):
+    both = add_author(school, COURSE, OTHER_COURSE)
+    chat = tg.add_channel(school, both.phone, title="Second")
+    both.phone.sees("“Second” now. Choose its course", limit=120)
+    path = f"/admin/channels/{stored(school.world, chat, 'course_id is null')}"
+    assert all(" 404 " in refusal(lambda: other.get(path)) for other in (author, rival))
+    assert " 404 " in refusal(lambda: both.send(path, path, course_id="99"))
+    both.send(path, path, course_id=str(OTHER_COURSE))
+    assert "Second" in rival.get(path)
+
+
+def test_channels_of_strangers_are_bounded_and_a_second_bot_waits(school, author, chat):
+    world = school.world
+    stranger = tg.stranger(school)
+    stored(world, tg.add_channel(school, stranger, title="Spam"))
+    assert world.sql("select from telegram.messages where chat_id = %s", stranger.id) == []
+    assert "Spam" not in author.get("/admin/channels") and "Spam" not in str(world.gateway("GET", "/v1/channels"))
+
+    def note(bot, rights):
+        return world.sql(
+            "select telegram.note_channel(%s, %s, true, 'Club', '', %s, %s, '{}', '{main,video}')",
+            bot,
+            chat,
+            rights,
+            author.phone.id,
+        )[0][0]
+
+    with undone(world):
+        world.sql(
+            "select telegram.note_channel('main', -n, true, '', '', '{}', 7, '{}', '{}') from generate_series(1, 25) n"
+        )
+        assert world.sql("select count(*) from telegram.channels where added_by = 7") == [(20,)]
+        world.sql(
+            "insert into telegram.channels (bot, chat_id, kind, title, added_by) select 'main', -n, 'group', '', n from generate_series(100, 1200) n"
+        )
+        world.sql("select telegram.note_channel('main', -99, true, '', '', '{}', 8, '{}', '{}')")
+        assert (
+            world.sql(
+                "select count(*) from telegram.channels where course_id is null and chat_id > -2000 or added_by = %s",
+                stranger.id,
+            )[0][0]
+            <= 1000
+        )
+        assert [note("video", ["post"]), note("video", None), note("main", None), note("video", ["post"])] == [
+            "other_bot",
+            None,
+            None,
+            "back",
+        ]
+        assert world.sql("select bot, course_id from telegram.channels where chat_id = %s", chat) == [("video", COURSE)]
+
+
+def test_channel_comes_with_the_course(school, author, channel):
+    world = school.world
+    student = school.enrol()
+    world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
+    assert reasons(world, channel, student["id"]) == set() and reasons(world, channel, author.id) == {"staff"}
+    author.send(f"/admin/channels/{channel}", f"/admin/channels/{channel}", with_course="on")
+    eventually(120, "the student has the channel", lambda: reasons(world, channel, student["id"]) == {"course"})
+    who = f"'{student['id']}'"
+    decide = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
+    reserve = "update billing.seller_courses set for_buyers_since = now() + interval"
+    for change, keeps in (
+        (f"update learning.enrolments set left_at = now() where stepik_user_id = {student['user']}", True),
+        (f"insert into accounts.student_ends values ({who}, {COURSE}, now())", False),
+        (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
+        (f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}')", False),
+        (
+            f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}'), ({who}, {COURSE}, 2, true, 'passed', '{{}}')",
+            True,
+        ),
+        (f"{reserve} '-20 years'", False),
+        (f"{reserve} '1 day'", True),
+        (
+            f"{reserve} '-20 years'; insert into guests.guests (guest_id, course_id, email, user_id)"
+            f" values (gen_random_uuid(), {COURSE}, 'guest@example.org', {who})",
+            True,
+        ),
+    ):
+        with undone(world):
+            world.sql(change)
+            assert bool(reasons(world, channel, student["id"])) == keeps, change
+    assert not world.gateway("PATCH", f"/v1/channels/{channel}", {"with_course": False})["with_course"]
+    assert reasons(world, channel, student["id"]) == set()
+
+
+def test_channel_comes_with_a_ticket(school, author, rival, channel):
+    world = school.world
+    show = add_show(school, kinds=(("Entry", "0", None),), is_online=True, place="")
+    path = f"/admin/channels/{channel}"
+    _, foreign = tg.connect_channel(school, rival.phone, OTHER_COURSE)
+    assert world.gateway("PATCH", f"/v1/channels/{foreign}", {"show_ids": [show["show_id"]]}, expect=(400,))
+    author.send(path, path, **{f"show-{show['show_id']}": "on"})
+    returns, stays = add_person(school, locale="en"), add_person(school, locale="en")
+    assert "on Telegram: Club" in stays.get(show["path"]) and "Join on Telegram" not in stays.get(show["path"])
+    with undone(world):
+        world.sql("select telegram.set_channel_rights(%s, null, false)", channel)
+        assert (
+            world.sql("select from telegram.v_show_channels where show_id = %s", show["show_id"]) == []
+        ), "a show promises a lost channel"
+    (ticket,) = buy(school, returns, show)
+    buy(school, stays, show)
+    assert all("Join on Telegram" in stays.get(page) for page in (show["path"], "/tickets"))
+    assert reasons(world, channel, returns.id) == {"show"}
+    returns.send(f"/tickets/{ticket}/give-back", f"/tickets/{ticket}/give-back")
+    eventually(120, "the returned ticket gives no channel", lambda: not reasons(world, channel, returns.id))
+    assert reasons(world, channel, stays.id) == {"show"}
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": True})
+    assert reasons(world, channel, stays.id) == set()
+
+
+def is_sold(school, channel):
+    """Returns the product's page and the buyer."""
+    world = school.world
+    shop = "/shop/" + sell_channel(school, channel, "Club")
+    buyer = add_person(school, locale="en")
+    buyer.send(shop, f"{shop}/order", way="yookassa RUB 30000")
+    pay(school, world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)[0][0])
+    assert world.sql(
+        "select why, until::date - now()::date between 27 and 32 from telegram.channel_rights()"
+        " where channel_id = %s and user_id = %s",
+        channel,
+        buyer.id,
+    ) == [("product", True)]
+    assert world.gateway("DELETE", f"/v1/channels/{channel}", expect=(400,))
+    return shop, buyer
+
+
+def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author, rival, chat, channel):
+    world = school.world
+    for with_course in ("on", None):  # for the audit log
+        author.send(f"/admin/channels/{channel}", f"/admin/channels/{channel}", with_course=with_course)
+    shop, buyer = is_sold(school, channel)
+    path, newcomer = f"/admin/channels/{channel}", add_person(school, locale="en")
+
+    def works():
+        is_on_sale = shop in newcomer.get(f"/shop?course={COURSE}")
+        assert is_on_sale != ("let people into 1 channel" in author.get("/admin/trouble"))
+        return is_on_sale
+
+    assert works()
+    tg.set_status(school, chat, rival.phone, "administrator", rights=(*tg.ALL_RIGHTS, "promote_members"))
+    tg.remove_bot(school, chat)
+    stored(world, chat, "admin_since is null")
+    assert (
+        not works()
+        and "no longer an administrator" in author.get(path)
+        and reasons(world, channel, buyer.id) == {"product"}
+    )
+
+    tg.set_rights(school, chat, by=rival.phone)
+    stored(world, chat, "held_rights is not null")
+    assert not works() and "may have a new owner" in author.get(path) and "Buyers" not in rival.get(path)
+    assert "bought this channel in another course" in refusal(lambda: rival.send(path, path))
+    tg.remove_bot(school, chat)
+    tg.set_rights(school, chat)
+    author.phone.sees("administrator of “Club” again", limit=120)
+    assert works()
+
+    order = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)[0][0]
+    world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "300", "reason": "the channel has a new owner"})
+    assert reasons(world, channel, buyer.id) == set()
+    tg.remove_bot(school, chat)
+    tg.set_rights(school, chat, by=rival.phone)
+    stored(world, chat, "held_rights is not null")
+    assert "new-product" in rival.send(path, path)
+    assert stored(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in refusal(
+        lambda: author.get(path)
+    )
+    assert " 404 " in refusal(lambda: newcomer.get(shop)), "the former course sells the new owner's channel"
+    eventually(
+        120,
+        "the audit log has the channel's story",
+        lambda: {what for what, in world.sql("select what from accounts.audit_log where target like %s", f"%{channel}")}
+        == {"channel.connect", "channel.give", "channel.disconnect"},
+    )

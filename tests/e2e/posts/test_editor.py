@@ -1,0 +1,216 @@
+"""What an author does with a post: writing, planning, approving, correcting, copying and withdrawing it; what others
+can't do with it. A browser writes and publishes a post (posts_editor.mjs)."""
+import concurrent.futures
+import datetime
+import re
+import shutil
+import uuid
+
+import pytest
+
+from support.box_office import SELLER, add_person, add_show, in_hours, save_again, seller
+from support.channels import connect_channel, posts_in
+from support.publisher import add_post
+from support.refusals import refusal
+from support.world import COURSE, eventually
+from visitor import _Forms
+
+PLAIN = "{{title}}\n{{date}}, {{time}}\n{{link}}"
+
+
+@pytest.fixture
+def show(school):
+    return add_show(school)
+
+
+@pytest.fixture
+def channel(school):
+    return connect_channel(school)[1]
+
+
+def form_in(page):
+    return next((address, fields) for address, fields, _ in _Forms(page).all if "text1" in fields)
+
+
+def new_form(person, show):
+    """The address and the fields of a new post's form, without channels."""
+    address, fields = form_in(person.get(f"/admin/posts/new?kind=show&id={show['show_id']}"))
+    return address, {name: value for name, value in fields.items() if not name.startswith("channel.")}
+
+
+def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channel):
+    world, author = school.world, seller(school)
+    address, fields = new_form(author, show)
+    api = address.replace("/admin", "/v1")
+    fields.update({"when": "at", "send_at": in_hours(20)[:16], "time_zone": "UTC", "do": "approve"})
+    assert ": 422" in refusal(lambda: author.get(address, {**fields, "do": "preview", "ad_mark": "x" * 201}))
+    assert "хотя бы один канал" in refusal(lambda: author.get(address, fields))
+    fields[f"channel.{channel}"] = "on"
+    for changed, said in (
+        ({"text1": PLAIN + "\n" + "слово " * 600}, "Сократите"),
+        ({"text1": PLAIN + " {{prise}}"}, "prise"),
+        ({"text1": PLAIN + "\nВсего 500 рублей"}, "Проверьте отмеченное"),
+        ({"text1": PLAIN, "is_trusted": "on"}, "шаблон без правок"),
+        ({"send_at": "2020-01-01T10:00"}, "уже прошло"),
+        ({"send_at": in_hours(100)[:16]}, "уже начнётся"),
+        ({"facts_digest": "0"}, "Только что изменились"),
+    ):
+        assert said in refusal(lambda: author.get(address, {**fields, **changed})), said
+    world.gateway("GET", api, expect=(404,))  # a refused approval saves nothing
+
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        list(pool.map(lambda _: author.get(address, {**fields, "is_trusted": "on"}), range(3)))
+    post = world.gateway("GET", api)
+    assert (post["state"], post["revision"], post["is_trusted"]) == ("approved", 1, True)
+    assert world.sql("select approved_facts->'prices' from posts.posts where post_id = %s", post["post_id"]) == [
+        ({"RUB": 50000},)
+    ]
+    assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "do": "preview"})
+
+    assert world.gateway("PATCH", api, {"revision": 1})["state"] == "approved"  # nothing has changed
+    page = author.send(address, address, do="save", is_trusted=None, text1=PLAIN + "\nЗал 5")
+    assert world.gateway("GET", api)["state"] == "draft" and "ждёт утверждения" in author.get("/admin").replace(
+        "ждут", "ждёт"
+    )
+    assert "пост изменили" in refusal(lambda: author.get(address, {**fields, "revision": "1"}))
+    world.gateway("POST", f"{api}/approve", {"revision": 1}, expect=(412,))
+    assert world.gateway("POST", f"{api}/approve", {"revision": 2}, expect=(400,))["field"] == "confirms_marks"
+    tick = re.search(r'name="confirms_marks" value="(\w+)"', page)[1]
+    assert "Проверьте отмеченное" in refusal(
+        lambda: author.send(address, address, do="approve", confirms_marks=tick, text1=PLAIN + "\nЗал 6")
+    )
+    author.send(address, address, do="approve", confirms_marks=tick)
+    assert world.gateway("GET", api)["state"] == "approved"
+    author.send(address, address, do="save")
+    assert world.gateway("GET", api)["state"] == "draft"
+
+    world.sql("update posts.posts set model_texts = texts where post_id = %s", post["post_id"])
+    assert (
+        world.gateway("POST", f"{api}/approve", {"revision": 3, "confirms_marks": True}, expect=(400,))["field"]
+        == "texts[0]"
+    )
+    author.send(address, f"{address}/cancel")
+    world.gateway("POST", f"{api}/approve", {"revision": 4}, expect=(409,))
+
+
+def test_scheduling_across_clock_changes(school, channel):
+    """Berlin's clocks go back on the last Sunday of October, and forward on that of March."""
+    author = seller(school)
+    address, fields = form_in(author.get(f"/admin/posts/new?kind=course&id={COURSE}"))
+    days = (datetime.date.today() + datetime.timedelta(days=n) for n in range(-7, 365))
+    sundays = {day.month: day for day in days if day.isoweekday() == 7 and day.day > 24}  # of each month, the later one
+    fields.update({"when": "at", "time_zone": "Europe/Berlin", "do": "save", f"channel.{channel}": "on"})
+    assert "Такого времени нет" in refusal(lambda: author.get(address, {**fields, "send_at": f"{sundays[3]}T02:30"}))
+    fields["send_at"] = f"{sundays[10]}T02:30"
+    assert "дважды" in refusal(lambda: author.get(address, fields))
+    if sundays[10] > datetime.date.today() + datetime.timedelta(
+        days=1
+    ):  # on a few days of the year, the next such night is too far
+        assert form_in(author.get(address, {**fields, "repeat": "second"}))[1]["repeat"] == "second"
+        assert school.world.gateway("GET", address.replace("/admin", "/v1"))["send_at"].startswith(
+            f"{sundays[10]}T01:30"
+        )
+        assert address in author.get(f"/admin/posts?from={sundays[10]}")
+        author.send(address, f"{address}/cancel")
+
+
+def test_two_texts_alternate_between_channels_and_copies(school, show):
+    world, channels = school.world, [connect_channel(school)[1] for _ in range(2)]
+    texts = [PLAIN, "Приходите!\n" + PLAIN]
+    both = add_post(school, channels, show, texts=texts, send_at=in_hours(10))
+    assert sorted(one["variant"] for one in both["placements"]) == [1, 2]
+    alone = add_post(school, channels[:1], show, texts=texts[::-1], send_at=in_hours(10))
+    assert [twin["post_id"] for twin in alone["twins"]] == [both["post_id"]]
+    copy = world.gateway("POST", f"/v1/posts/{alone['post_id']}/copy")
+    copy = world.gateway("POST", f"/v1/posts/{copy['post_id']}/approve", {"revision": 1})
+    assert [post["placements"][0]["variant"] for post in (alone, copy)] == [1, 2] and copy["twins"] == []
+    for post in (both, alone, copy):
+        world.gateway("POST", f"/v1/posts/{post['post_id']}/cancel")
+
+
+def test_held_post_is_approved_corrected_and_withdrawn(school):
+    chat, channel = connect_channel(school)
+    world, author = school.world, seller(school)
+    show = add_show(school, title="Перенос")
+    post = add_post(school, [channel], show, texts=[PLAIN], send_at=in_hours(5))
+    api, page = f"/v1/posts/{post['post_id']}", post["path"]
+    save_again(school, show, starts_at=in_hours(96), ends_at=in_hours(98))
+    world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])
+    eventually(120, "the post is held", lambda: world.gateway("GET", api)["state"] == "held")
+    assert "нового утверждения" in author.get("/admin") and "Нужно утвердить заново" in author.get("/admin/posts")
+    author.send(page, page, do="approve")
+    eventually(120, "the post is out", lambda: world.gateway("GET", api)["status"] == "sent")
+    revision = world.gateway("GET", api)["revision"]
+    world.gateway("PATCH", api, {"revision": revision, "texts": ["Новое: " + PLAIN]}, expect=(409,))
+    world.gateway("PATCH", api, {"revision": revision, "channel_ids": [], "approve": True}, expect=(409,))
+    world.sql(
+        "update telegram.channels set can_post = false where channel_id = %s", channel
+    )  # stops new posts, and no correction
+    author.send(page, page, do="approve", text1="Исправлено: " + PLAIN, ad_mark="Реклама. erid: 2Vtzq")
+    world.sql("update telegram.channels set can_post = true where channel_id = %s", channel)
+    eventually(
+        120,
+        "the post is corrected",
+        lambda: re.fullmatch(r"Исправлено: Перенос.*erid: 2Vtzq", posts_in(school, chat)[0]["text"], re.S),
+    )
+    author.send(page, f"{page}/cancel")
+    eventually(120, "the post is withdrawn", lambda: not posts_in(school, chat))
+
+
+def test_other_authors_and_team_members_stay_within_their_rights(school, show, channel):
+    world = school.world
+    post = add_post(school, [channel], show, approve=False, send_at=in_hours(60))
+    rival, member = add_person(school), add_person(school)
+    world.sql("insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', 371)", rival.id)
+    assert "Подключить канал" in rival.get("/admin/posts") and post["path"] not in rival.get("/admin/posts")
+    assert show["title"] not in rival.get(f"/admin/posts/new?kind=show&id={show['show_id']}")
+    assert ": 404" in refusal(
+        lambda: rival.get(f"/posters/{uuid.uuid4()}/1?course={COURSE}&kind=show&id={show['show_id']}&locale=ru")
+    )
+    csrf = next(fields["csrf"] for _, fields, _ in _Forms(rival.get("/profile")).all if "csrf" in fields)
+    address, fields = new_form(seller(school), show)
+    for path, sent in (
+        (post["path"], None),
+        (f"{post['path']}/cancel", {}),
+        (f"{post['path']}/copy", {"copy_id": str(uuid.uuid4())}),
+        *((path, {**fields, "do": deed}) for path in (post["path"], address) for deed in ("preview", "approve")),
+    ):
+        assert ": 404" in refusal(lambda: rival.get(path, sent if sent is None else {**sent, "csrf": csrf})), path
+    assert "снято с продажи" in refusal(
+        lambda: rival.get(address, {**fields, "course_id": "371", "do": "save", "csrf": csrf})
+    )
+
+    _, foreign = connect_channel(school, course=372, title="Чужой канал")
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id
+    )
+    forgotten = add_post(school, [channel], show, approve=False)
+    assert forgotten["path"] in member.get("/admin/posts?from=2001-01-01")
+    world.sql("update posts.posts set send_at = now() - interval '8 days' where post_id = %s", forgotten["post_id"])
+    assert forgotten["path"] not in member.get("/admin/posts?from=2001-01-01")
+    world.gateway("POST", f"/v1/posts/{forgotten['post_id']}/cancel")
+    assert "Чужой канал" not in member.get(post["path"])
+    assert "не можете публиковать" in refusal(
+        lambda: member.send(post["path"], post["path"], do="save", **{f"channel.{foreign}": "on"})
+    )
+    world.gateway("PATCH", f"/v1/posts/{post['post_id']}", {"revision": 1, "channel_ids": [foreign]})  # an admin may
+    assert "не можете публиковать" in refusal(lambda: member.send(post["path"], post["path"], do="approve"))
+    member.send(post["path"], post["path"], do="approve", **{f"channel.{foreign}": None, f"channel.{channel}": "on"})
+    eventually(
+        120,
+        "the audit log names the approver",
+        lambda: post["post_id"]
+        in str(world.gateway("GET", f"/v1/audit-log?what=post.approve&person=user/{member.id}")),
+    )
+
+
+def test_writing_and_publishing_in_the_browser(school, docs):
+    _, (news, _) = (connect_channel(school, title=title) for title in ("Клуб выпускников", "Новости школы"))
+    show = add_show(school, title="Вечер вопросов о Python")
+    school.browse(
+        "posts_editor.mjs", author=school.sign_in_link(SELLER), phone=school.sign_in_link(SELLER), title=show["title"]
+    )
+    (published,) = eventually(120, "the browser's post is out", lambda: posts_in(school, news))
+    assert show["title"] in published["text"] and "Ждём вас" in published["text"]
+    if docs:
+        shutil.copy(school.PICTURES / "post.png", docs)

@@ -1,0 +1,408 @@
+"""The student's side of closed channels: who is let in, who is taken out, and what the author sees of it."""
+import re
+import types
+
+import pytest
+
+from support import channels as tg
+from support.box_office import add_person, add_show, buy, pay, seller
+from support.club import Club
+from support.refusals import refusal
+from support.world import COURSE, eventually
+
+
+class HurriedClub(Club):
+    """Spares the test the bot's timers."""
+
+    def __init__(self, school, **how):
+        self.passer = tg.stranger(school)
+        super().__init__(school, **how)
+
+    def sweep(self):
+        """Sweeps now, lets the pauses of calls pass, and wakes the bot by an update."""
+        self.world.sql("update telegram.channel_doors set sweep_due_at = '-infinity' where channel_id = %s", self.id)
+        self.world.sql("select telegram.sweep_channels()")
+        self.world.sql(
+            "update telegram.channel_members set due_at = now() where channel_id = %s and tries > 0 and claimed_at is null"
+            " and due_at > now()",
+            self.id,
+        )
+        tg.set_status(self.school, self.chat, self.passer, "left" if self.status(self.passer) == "kicked" else "kicked")
+
+    def until(self, what, probe):
+        return eventually(120, what, lambda: probe() or self.sweep(), 0.4)
+
+    def rows(self, condition, *params):
+        return self.world.sql(
+            f"select telegram_id from telegram.channel_members where channel_id = %s and {condition}", self.id, *params
+        )
+
+    def settle(self):
+        """Returns when a sweep has seen the present rights, and the bot has done all that followed."""
+        self.world.sql("update telegram.channel_doors set sweep_due_at = '-infinity' where channel_id = %s", self.id)
+        self.until(
+            "the bot has nothing left to do",
+            lambda: self.world.sql(
+                "select from telegram.channel_doors where channel_id = %s and sweep_due_at > '-infinity'", self.id
+            )
+            and not self.rows("due_at is not null"),
+        )
+
+    def let_losses_last(self):
+        self.settle()
+        self.world.sql(
+            "update telegram.channel_members set lost_at = lost_at - interval '1 minute' where channel_id = %s", self.id
+        )
+        self.settle()
+
+    def person(self, name="Anna", has_it=True, starts=True):
+        """A signed-in person with a `phone`, and with `has_it` an `order` of the club."""
+        person = add_person(self.school, first_name=name, locale="en")
+        person.phone = tg.with_telegram(self.school, {"id": person.id, "first_name": name}, starts)
+        person.order = has_it and self.give(person.email)
+        return person
+
+    def join(self, *people):
+        for person in people:
+            self.ask(person.phone)
+        self.until(
+            "they are let in",
+            lambda: all(self.rows("telegram_id = %s and status = 'inside'", p.phone.id) for p in people),
+        )
+        assert all(self.status(p.phone) == "member" for p in people)
+
+    def is_taken_out(self, phone, why):
+        """Returns the one message that says why."""
+
+        def told():
+            return [m for m in phone.messages() if why in m["text"]]
+
+        (message,) = self.until(f"the person reads “{why}”", told)
+        assert self.status(phone) == "left"
+        return message
+
+
+@pytest.fixture
+def club(school):
+    club = HurriedClub(school)
+    club.until("the channel has a link", club.link)
+    return club
+
+
+@pytest.fixture
+def member(club):
+    person = club.person()
+    club.join(person)
+    return person
+
+
+def test_buyer_is_let_in_and_removed_after_a_refund(club):
+    buyer, shop = club.person(has_it=False), f"/shop/{club.product}"
+    assert 'href="/channels"' not in buyer.get("/profile") and "You have no closed channels" in buyer.get("/channels")
+    club.ask(buyer.phone)
+    waits = buyer.phone.sees("Your request to join “Club” is waiting", "has no access", limit=120)
+    assert buyer.phone.buttons(waits)[0][2].endswith(shop) and club.status(buyer.phone) == "left"
+    buyer.send(shop, f"{shop}/order", way="yookassa RUB 30000")
+    ((order,),) = club.world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
+    pay(club.school, order)
+    club.until("the purchase answers the request", lambda: club.status(buyer.phone) == "member")
+    club.until(
+        "the page says so",
+        lambda: "You are in." in buyer.get("/channels") and 'href="/channels"' in buyer.get("/profile"),
+    )
+    buyer.phone.send("/menu")
+    eventually(
+        120,
+        "the bot's menu leads there",
+        lambda: any(text == "My channels" for m in buyer.phone.messages() for text, _, _ in buyer.phone.buttons(m)),
+    )
+
+    for method in ("banChatMember", "unbanChatMember", "approveChatJoinRequest"):
+        club.world.control(
+            "POST", "/faults", {"target": "telegram", "path": f"/{method}", "kind": "drop_after", "count": 1}
+        )
+    club.take_back(order, "300")
+    assert buyer.phone.buttons(club.is_taken_out(buyer.phone, "was refunded"))[0][2].endswith(shop)
+    club.give(buyer.email)
+    club.until("the next order's message has the button", lambda: buyer.phone.last_with(club.link()))
+    assert f'href="{club.link()}"' in buyer.get("/channels")
+    club.join(buyer)
+    assert [fault["hits"] for fault in club.world.control("DELETE", "/faults")["removed"]] == [1, 1, 1]
+
+
+def test_renewal_keeps_the_member_inside(club):
+    person = club.person()
+    club.join(person)
+    renewal = club.give(person.email)
+    ((end,),) = club.world.sql(
+        "select to_char(ends_at at time zone 'UTC', 'FMDD FMMonth') from billing.orders where order_id = %s", renewal
+    )
+    assert end in person.get("/channels")
+    club.world.sql("update billing.orders set begins_at = now() where order_id = %s", renewal)
+    club.let_end([person.order])
+    club.let_losses_last()
+    assert club.rows("source = %s and status = 'inside'", renewal) and club.status(person.phone) == "member"
+
+
+def test_bot_obeys_telegrams_rate_limit(club):
+    world, person = club.world, club.person()
+    world.control(
+        "POST",
+        "/faults",
+        {
+            "target": "telegram",
+            "path": "/approveChatJoinRequest",
+            "kind": "status_429",
+            "count": 1,
+            "retry_after": 3600,
+        },
+    )
+    club.ask(person.phone)
+    club.until(
+        "the bot pauses",
+        lambda: world.sql("select from telegram.member_pauses where until > now() + interval '50 minutes'"),
+    )
+    club.sweep()
+    assert club.rows("due_at <= now()") and world.sql("select from telegram.claim_member_steps('{main}', 8)") == []
+    assert club.status(person.phone) == "left" and "You have asked to join" in person.get("/channels")
+    world.sql("update telegram.member_pauses set until = now()")
+    club.until("the person is let in after the pause", lambda: club.status(person.phone) == "member")
+
+
+def test_access_moves_to_a_newly_linked_telegram_account(club, member):
+    """One purchase, one Telegram account: the member unlinks the account that is inside, and links another."""
+    other = tg.stranger(club.school)
+    club.world.control("POST", "/telegram/users", {"user": other.id, "language_code": "en"})
+    club.ask(other)
+    link, offer = [value for _, _, value in other.buttons(other.sees("I don't know this Telegram account", limit=120))]
+    assert link.endswith("?start=link") and offer.endswith(club.product)
+    club.world.sql(
+        "insert into accounts.password_hashes (user_id, hash) values (%s, 'none')", member.id
+    )  # another way in
+    member.send("/profile/identities", "/profile/identities/telegram/unlink")
+    assert "Link your Telegram account first" in member.get("/channels")
+    club.world.sql(
+        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", other.id, member.id
+    )
+    club.until("the linked account is let in", lambda: club.status(other) == "member")
+    club.is_taken_out(
+        member.phone, "больше не привязан"
+    )  # without an account, in the language of the person's Telegram
+
+
+def test_members_are_removed_when_their_access_ends(club):
+    ended, revoked, banned, manager, erased, joined = people = [
+        club.person(name) for name in ("End", "Rev", "Ban", "Man", "Era", "Joi")
+    ]
+    club.join(*people)
+    tg.set_status(club.school, club.chat, banned.phone, "kicked")
+    tg.set_status(club.school, club.chat, manager.phone, "administrator", rights=("post_messages",))
+    club.until("the page tells of the ban", lambda: "has banned you" in banned.get("/channels"))
+    assert any(row for row in re.findall(r'"telegram_channel": ?"Club"', erased.get("/profile/data")))
+    club.let_end([ended.order])
+    for person in (revoked, banned, manager):
+        club.take_back(person.order)
+    club.world.gateway("DELETE", f"/v1/users/{erased.id}", {"reason": "asked for it"}, expect=(200, 204))
+    kept = add_person(club.school)
+    club.world.gateway(
+        "POST", f"/v1/users/{kept.id}/merge", {"from": joined.id, "dry_run": False, "reason": "one person"}
+    )
+    for person, why in ((ended, "come to its end"), (revoked, "has closed your access")):
+        assert person.phone.button(club.is_taken_out(person.phone, why), f"/app/shop/{club.product}")
+    club.until("the erased person is out and forgotten", lambda: not club.rows("telegram_id = %s", erased.phone.id))
+    club.let_losses_last()
+    assert [club.status(p.phone) for p in (banned, manager, erased, joined)] == [
+        "kicked",
+        "administrator",
+        "left",
+        "member",
+    ]
+    assert club.rows("user_id = %s and has_right", kept.id) == [(joined.phone.id,)]
+    assert not any("taken out" in m["text"] for p in (banned, manager, erased) for m in p.phone.messages())
+
+
+def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
+    """`before` was inside before the bot, and so was one more person, whom the bot never learns of."""
+    before = add_person(school, locale="en")
+    before.phone = tg.with_telegram(school, {"id": before.id}, starts=False)
+    club = HurriedClub(school, people=[before.phone, tg.stranger(school)])
+    club.until("the channel has a link", club.link)
+    club.join(club.person())
+    world, author, added = club.world, seller(club.school), tg.stranger(club.school, "Added")
+    order = club.give(before.email)
+    tg.add_by_hand(club.school, club.chat, added)
+    club.until(
+        "the bot has asked about the buyer",
+        lambda: "You are in." in before.get("/channels") and "Added" in author.get(club.page),
+    )
+    club.take_back(order)
+    club.let_losses_last()
+    assert club.status(before.phone) == club.status(added) == "member"
+
+    api = f"/v1/channels/{club.id}"
+    world.sql(
+        "update telegram.channel_doors set count_due_at = now(), member_count = null where channel_id = %s", club.id
+    )
+    listed = club.until(
+        "the rest is counted",
+        lambda: (found := world.gateway("GET", f"{api}/members"))["unknown"] is not None and found,
+    )
+    assert listed["unknown"] == 2 and listed["inside"] + 2 == len(
+        tg.members_of(club.school, club.chat)
+    ), listed  # with the owner
+    assert all(
+        words in author.get(club.page) for words in ("Telegram не даёт ботам список участников", "только посчитал: 2")
+    )
+    rival = add_person(club.school)
+    world.gateway("PUT", f"/v1/users/{rival.id}/roles", {"role": "author", "course_id": 3701})
+    csrf = re.search(r'name="csrf" value="([^"]+)"', rival.get("/profile"))[1]
+    for fields in (None, {"csrf": csrf, "telegram_id": added.id, "is_managed": "yes"}):
+        assert " 404 " in refusal(rival.get, club.page, fields)
+    assert world.gateway("POST", f"{api}/member-decisions", {"is_managed": True}, expect=(400,))
+    author.send(club.page, club.page, telegram_id=str(added.id), is_managed="yes")
+    club.until("the author's choice is taken out", lambda: club.status(added) == "left")
+    assert club.status(before.phone) == "member"
+
+
+def test_revoked_invite_link_is_replaced(club, member):
+    old = club.link()
+    tg.revoke_by_hand(club.school, club.chat, old)
+    club.settle()
+    club.world.sql(
+        "update telegram.channel_doors set link_checked_at = now() - interval '1 minute' where channel_id = %s", club.id
+    )
+
+    def has_new_link():
+        page, link = member.get("/channels"), club.link()  # the visit has the link checked
+        return link not in (None, old) and link in page
+
+    club.until("the page has a new link", has_new_link)
+    assert [link["creates_join_request"] for link in tg.links_of(club.school, club.chat) if not link["is_revoked"]] == [
+        True
+    ]
+    assert old not in club.world.log("telegram-bot")
+
+
+def test_membership_follows_access_to_the_course(school):
+    world = school.world
+    club = HurriedClub(school, title="Class", with_course=True)
+    leaves, ended, revoked, author = people = [types.SimpleNamespace(**school.enrol()) for _ in range(4)]
+    for person in people:
+        person.phone = tg.with_telegram(school, {"id": person.id})
+    world.gateway("PUT", f"/v1/users/{author.id}/roles", {"role": "author", "course_id": COURSE})
+
+    def sync_until(what, condition, *who):
+        for person in who:
+            world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": person.email})
+        eventually(
+            120,
+            what,
+            lambda: len(
+                world.sql(
+                    f"select from learning.enrolments where course_id = %s and stepik_user_id = any (%s) and {condition}",
+                    COURSE,
+                    [person.user for person in who],
+                )
+            )
+            == len(who),
+        )
+
+    sync_until("the students are enrolled", "true", *people)
+    club.join(*people)
+    world.control("PUT", f"/students/{leaves.user}", {"enrolled": False})
+    sync_until("the student has left on Stepik", "left_at is not null", leaves)
+    world.sql("insert into accounts.student_ends select unnest(%s::uuid[]), %s, now()", [ended.id, author.id], COURSE)
+    world.gateway(
+        "POST",
+        "/v1/revokes",
+        {"user": revoked.email, "course": COURSE, "lesson": school.lessons[0], "reason": "a test"},
+    )
+    club.until(
+        "both losses are seen",
+        lambda: all(club.rows("user_id = %s and loss is not null", p.id) for p in (ended, revoked)),
+    )
+    club.let_losses_last()
+    for person, why in ((ended, "come to its end"), (revoked, "a course that you no longer have")):
+        assert person.phone.button(club.is_taken_out(person.phone, why), "/app/shop")
+    assert club.status(leaves.phone) == club.status(author.phone) == "member"
+    world.sql("delete from accounts.user_roles where user_id = %s", author.id)
+    world.gateway("DELETE", f"/v1/channels/{club.id}", expect=(204,))
+
+
+def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
+    world = school.world
+    show = add_show(school, kinds=(("Entry", "0", None),), is_online=True, place="")
+    club = HurriedClub(school, title="Hall", kind="supergroup", shows=[show["show_id"]])
+    returns, staff, *guests = people = [club.person(has_it=False, starts=n == 0) for n in range(13)]
+    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, staff.id)
+    (ticket,), *_ = [buy(school, person, show) for person in (returns, *guests)]
+    club.join(*people)
+    returns.send(f"/tickets/{ticket}/give-back", f"/tickets/{ticket}/give-back")
+    club.until("the loss is seen", lambda: club.rows("loss is not null"))
+    club.let_losses_last()
+    assert returns.phone.button(
+        club.is_taken_out(returns.phone, "your ticket, which was returned"), f"/app/events/{show['show_id']}"
+    )
+
+    def tick(shows):
+        world.gateway("PATCH", f"/v1/channels/{club.id}", {"show_ids": shows})
+        club.let_losses_last()
+        assert all(club.status(p.phone) == "member" for p in (staff, *guests))
+        return world.gateway("GET", f"/v1/channels/{club.id}/members")["held"]
+
+    assert [tick([]), tick([show["show_id"]]), tick([])] == [11, 0, 11]
+    assert "11 человек сразу потеряли" in seller(school).get("/admin/trouble")
+    seller(school).send(club.page, club.page, is_managed="yes")
+    club.until("the guests are out", lambda: all(club.status(p.phone) == "left" for p in guests))
+    assert club.status(staff.phone) == "member"
+
+
+def test_membership_ends_a_day_after_the_show(school):
+    """Ticket holders, and students who need no ticket."""
+    world, student = school.world, school.enrol()
+    world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
+    eventually(
+        120,
+        "the student is enrolled",
+        lambda: world.sql("select from learning.enrolments where stepik_user_id = %s", student["user"]),
+    )
+    shows = [
+        add_show(school, is_online=True, place="", **how)
+        for how in ({"kinds": (("Entry", "0", None),)}, {"kinds": (), "audience": "course"})
+    ]
+    ids = [show["show_id"] for show in shows]
+    club = HurriedClub(school, title="Evening", shows=ids)
+    guest = club.person(has_it=False)
+    buy(school, guest, shows[0])
+    club.join(guest)
+
+    def let_end(hours_ago):
+        """Returns the shows that still give the channel."""
+        world.sql(
+            "update tickets.shows set starts_at = now() - interval '3 days', ends_at = now() - %s * interval '1 hour'"
+            " where show_id = any (%s::uuid[])",
+            hours_ago,
+            ids,
+        )
+        return {
+            source
+            for source, in world.sql(
+                "select source from telegram.channel_rights() where channel_id = %s and why = 'show'", club.id
+            )
+        }
+
+    assert let_end(23) == set(ids) and "Join on Telegram" in guest.get(shows[0]["path"])
+    assert let_end(25) == set() and "on Telegram" not in guest.get(shows[0]["path"])
+    club.is_taken_out(guest.phone, "an event that is over")
+
+
+def test_shop_warns_owners_and_banned_people(school):
+    club = HurriedClub(school, title="For good")
+    owner, banned, shop = club.person(), club.person(), f"/shop/{club.product}"
+    assert "You have it" not in owner.get(shop), "a month can be renewed"
+    school.world.sql("update billing.orders set ends_at = null, term = 'forever' where user_id = %s", owner.id)
+    assert "You have it" in owner.get(shop) and f"{shop}/order" not in owner.get(shop)
+    club.join(banned)
+    assert "has banned you" not in banned.get(shop)
+    tg.set_status(school, club.chat, banned.phone, "kicked")
+    club.until("the product's page tells of the ban", lambda: "has banned you" in banned.get(shop))

@@ -1,0 +1,278 @@
+"""Tickets follow what is bought. Their codes are checked by openssl; they are handed over and given back in a browser
+(shows_tickets.mjs), and then against the rules: by strangers, twice, beside a scan, by the seller's scale, and for a
+cancelled show."""
+import base64
+import concurrent.futures
+import contextlib
+import json
+import re
+import subprocess
+import tempfile
+
+import psycopg2
+import pytest
+
+from support.api_keys import api_of
+from support.box_office import SELLER, add_person, add_show, buy, order, payment_of, seller
+from support.door import DIGITS
+from support.refusals import refusal
+from support.tickets import give_back, link_to, notices, refunds_of
+from support.world import eventually
+
+
+def order_of(world, ticket):
+    return world.sql("select order_id::text from tickets.tickets where ticket_id = %s", ticket)[0][0]
+
+
+def states(world, tickets):
+    return [world.sql("select state from tickets.tickets where ticket_id = %s", ticket)[0][0] for ticket in tickets]
+
+
+def codes_of(person):
+    return set(re.findall(r"/T/([0-9A-Z]{127})", person.get("/tickets")))
+
+
+def facts_in(world, code):
+    """(key, show, ticket, kind, issue), after openssl has verified the signature."""
+    raw = (int("".join(f"{DIGITS.index(digit):05b}" for digit in code), 2) >> 3).to_bytes(79, "big")
+    ((key,),) = world.sql("select public_key from tickets.keys where number = %s", raw[1])
+    with tempfile.TemporaryDirectory() as folder:
+        for name, content in (
+            ("key", base64.b64decode("MCowBQYDK2VwAyEA") + bytes(key)),
+            ("facts", raw[:15]),
+            ("signature", raw[15:]),
+        ):
+            with open(f"{folder}/{name}", "wb") as file:
+                file.write(content)
+        subprocess.run(
+            "openssl pkeyutl -verify -pubin -keyform DER -inkey key -rawin -in facts -sigfile signature".split(),
+            cwd=folder,
+            check=True,
+            capture_output=True,
+        )
+    assert raw[0] == 1 and raw[12:15] == bytes(3), raw
+    return raw[1], int.from_bytes(raw[2:6], "big"), int.from_bytes(raw[6:10], "big"), raw[10], raw[11]
+
+
+SCAN = """with d as (insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)
+            select gen_random_uuid(), show_id, '', uuid_send(gen_random_uuid()), false from tickets.tickets where ticket_id = %s returning door_id)
+          insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at) select gen_random_uuid(), door_id, %s, true, now() from d"""
+
+
+def beside_a_scan(world, ticket, deed):
+    """Runs `deed` while a door's scan of the ticket is not yet committed. Returns the refusal."""
+    with contextlib.closing(
+        psycopg2.connect(world.database_url())
+    ) as door, concurrent.futures.ThreadPoolExecutor() as pool:
+        door.cursor().execute(SCAN, (ticket, ticket))
+        said = pool.submit(refusal, deed)
+        eventually(
+            120,
+            "the deed waits for the scan",
+            lambda: said.done()
+            or world.sql(
+                "select 1 from pg_stat_activity where %s = any (pg_blocking_pids(pid))", door.get_backend_pid()
+            ),
+        )
+        door.commit()
+        return said.result()
+
+
+def paid_days_ago(world, order_id, days):
+    world.sql(
+        "update billing.orders set paid_at = now() - make_interval(days => %s) where order_id = %s", days, order_id
+    )
+
+
+@pytest.fixture
+def show(school):
+    return add_show(school)
+
+
+@pytest.fixture
+def friend(school):
+    return add_person(school, "Борис", "Орлов")
+
+
+def test_transfer_and_return_in_the_browser(school, show, friend):
+    """One of three tickets goes to a friend, who gives it back for half its price; for another one the seller is
+    asked."""
+    world, anna = school.world, add_person(school)
+    tickets = buy(school, anna, show, quantity=3)
+    bought, codes = order_of(world, tickets[0]), codes_of(anna)
+    assert {facts_in(world, code)[1:] for code in codes} == set(
+        world.sql("select show_number, number, kind_number, 1 from tickets.ticket_facts where order_id = %s", bought)
+    )
+    (late,) = buy(school, anna, show)
+    paid_days_ago(world, bought, 20)
+    paid_days_ago(world, order_of(world, late), 40)
+    school.browse(
+        "shows_tickets.mjs",
+        anna=school.sign_in_link(anna.email),
+        friend=school.sign_in_link(friend.email),
+        seller=school.sign_in_link(SELLER),
+        tickets=tickets,
+        late=late,
+    )
+    assert states(world, [*tickets, late]) == ["returned", "valid", "valid", "returned"]
+    paid_days_ago(world, bought, 0)
+    give_back(anna, tickets[1])  # its price has no share of what the seller has kept of the first one
+    eventually(
+        120,
+        "the money is back",
+        lambda: (refunds_of(world, bought), refunds_of(world, order_of(world, late))) == ([25000, 50000], [50000]),
+    )
+    eventually(
+        120,
+        "the hand-over is told to both",
+        lambda: {n[0] for n in notices(world, f"ticket/{tickets[0]}/issue/2")} == {anna.id, friend.id},
+    )
+    assert len(notices(world, f"tickets/{bought}/made/%")) == 1
+
+
+def test_transfer_has_one_winner_and_invalidates_the_old_code(school, show, friend):
+    world, anna, stranger = school.world, add_person(school), add_person(school)
+    first, second = buy(school, anna, show, quantity=2)
+    purchase, before = f"/purchases/{order_of(world, first)}", codes_of(anna)
+    assert "refund-request" in anna.get(purchase)
+    for page in ("hand-over", "name", "give-back"):
+        assert " 404 " in refusal(lambda: stranger.get(f"/tickets/{first}/{page}"))
+    replaced, withdrawn = link_to(anna, first), link_to(anna, first)
+    anna.send(f"/tickets/{first}/hand-over", f"/tickets/{first}/keep")
+    assert all(" 404 " in refusal(lambda: friend.get(link)) for link in (replaced, withdrawn))
+
+    link = link_to(anna, first)
+    assert "Это ваш билет" in anna.get(link)
+    forms = {
+        person: {"csrf": re.search(r'name="csrf" value="(.*?)"', person.get(link))[1]} for person in (friend, stranger)
+    }
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        tries = {person: pool.submit(person.get, link, form) for person, form in forms.items()}
+    (winner,) = [person for person, tried in tries.items() if not tried.exception()]
+    (old,) = before - codes_of(anna)
+    (new,) = codes_of(winner)
+    assert facts_in(world, new) == (*facts_in(world, old)[:4], 2)
+    assert world.sql(
+        "select why from tickets.v_admitted where show_id = %s and user_id = %s", show["show_id"], winner.id
+    ) == [("ticket",)]
+    assert " 404 " in refusal(lambda: anna.get(f"/tickets/{first}/give-back")) and "refund-request" not in anna.get(
+        purchase
+    )
+    assert not any(link.split("/")[-1] in world.log(daemon) for daemon in ("web-gateway", "box-office"))
+
+    link = link_to(anna, second)
+    assert " 404 " in beside_a_scan(world, second, lambda: friend.send(link, link))
+    assert " 422 " in beside_a_scan(world, first, lambda: give_back(winner, first))
+    assert "уже прошли" in winner.get(f"/tickets/{first}/give-back") and states(world, (first, second)) == ["valid"] * 2
+
+
+def test_transfer_refund_and_account_merge_by_the_api(school, show):
+    """The seller refunds piece after piece; the holder's terms change; two accounts become one, and that one ends."""
+    world, anna, friend = school.world, add_person(school), add_person(school)
+    scanned, handed, named, plain, asked = tickets = buy(school, anna, show, quantity=5)
+    bought, annas, friends = order_of(world, plain), api_of(world, anna), api_of(world, friend)
+    world.sql(SCAN, scanned, scanned)
+    assert annas("POST", f"tickets/{scanned}/offer")[0] == 409
+    secret = {"secret": annas("POST", f"tickets/{handed}/offer")[1]["secret"]}
+    assert [api("POST", "accepted-tickets", secret)[0] for api in (annas, friends, friends)] == [409, 200, 404]
+    assert annas("PUT", f"tickets/{named}/name", {"name": "x" * 101})[0] == 400
+    assert annas("PUT", f"tickets/{named}/name", {"name": "Борис Орлов"})[1]["name"] == "Борис Орлов"
+
+    terms = annas("GET", f"tickets/{asked}/return")[1]
+    assert terms == {
+        "is_possible": True,
+        "needs_answer": False,
+        "percent": 100,
+        "currency": "RUB",
+        "amount": "500.00",
+    }, terms
+    paid_days_ago(world, bought, 40)
+    read = {"currency": "RUB", "amount": "500.00", "needs_answer": False}
+    assert annas("POST", f"tickets/{asked}/return", read)[0] == 409
+    assert annas("POST", f"tickets/{asked}/return", {**read, "needs_answer": True})[1]["request"] == "asked"
+    requests = f"/v1/shows/{show['show_id']}/requests"
+    assert [r["ticket_id"] for r in world.gateway("GET", requests)["requests"]] == [asked]
+    for status in (204, 409):
+        world.gateway("POST", f"{requests}/{asked}", {"is_granted": False}, expect=(status,))
+    assert "declined" in annas("GET", f"tickets/{asked}/return")[1]["obstacle"]
+
+    for pieces, left in ((2, [scanned, handed, named]), (1, [scanned, handed])):
+        world.gateway("POST", f"/v1/orders/{bought}/refund", {"pieces": pieces, "reason": "a test"})
+        eventually(
+            120,
+            "the unused tickets go first",
+            lambda: [t for t, state in zip(tickets, states(world, tickets)) if state == "valid"] == left,
+        )
+
+    def kept_about(person):
+        return json.dumps(
+            world.sql("select data from tickets.tickets_personal_data where user_id = %s", person.id),
+            ensure_ascii=False,
+        )
+
+    assert (
+        "Борис Орлов" in kept_about(anna)
+        and "handed_over" in kept_about(anna)
+        and "Вечер вопросов" in kept_about(friend)
+    )
+    world.gateway("POST", f"/v1/users/{friend.id}/merge", {"from": anna.id, "dry_run": False, "reason": "one person"})
+    eventually(120, "the tickets have moved", lambda: kept_about(anna) == "[]" and "Борис Орлов" in kept_about(friend))
+    world.gateway("DELETE", f"/v1/users/{friend.id}", {"reason": "asked for it"}, expect=(200, 204))
+    eventually(
+        120,
+        "the person is forgotten",
+        lambda: world.sql(
+            "select distinct buyer_id, holder_id, holder_name from tickets.tickets where order_id = %s", bought
+        )
+        == [(None, None, "")],
+    )
+    world.gateway("POST", f"/v1/orders/{bought}/refund", {"amount": "1000", "reason": "a test"})
+
+
+def test_cancelled_show_is_refunded_in_full_even_after_its_start(school):
+    world, show = school.world, add_show(school)
+    anna, slow = add_person(school), add_person(school)
+    tickets = buy(school, anna, show, quantity=2)
+    bought, unpaid = order_of(world, tickets[0]), order(slow, show)
+    payment = payment_of(school, unpaid)
+    world.sql("update tickets.shows set starts_at = now() where show_id = %s", show["show_id"])
+    assert "уже началось" in anna.get(f"/tickets/{tickets[0]}/give-back") and "refund-request" not in anna.get(
+        f"/purchases/{bought}"
+    )
+    paid_days_ago(world, bought, 20)
+    cancellation = f"/v1/shows/{show['show_id']}/cancellation"
+    world.gateway("POST", cancellation, {"refund": False})
+    assert "решает продавец" in anna.get(
+        f"/tickets/{tickets[0]}/give-back"
+    ), "the scale does not cut the price of a cancelled show"
+    assert re.search(
+        r"1\s000\s₽", re.search(r"По условиям[^<]*", anna.get(f"/purchases/{bought}"))[0]
+    ), "nor does it on the order's page"
+    assert re.search(r"1\s000\s₽", seller(school).get(f"/admin{show['path']}/cancel"))
+    for _ in ("pressed", "again"):
+        world.gateway("POST", cancellation, {"refund": True})
+    world.control("POST", f"/payments/{payment}/pay", {})
+    eventually(
+        120, "all money is back", lambda: (refunds_of(world, bought), refunds_of(world, unpaid)) == ([100000], [50000])
+    )
+    assert not world.sql("select 1 from tickets.tickets where show_id = %s and state = 'valid'", show["show_id"])
+
+
+def test_only_a_stolen_signing_key_changes_the_codes(school):
+    world, anna = school.world, add_person(school)
+    show = add_show(school, kinds=(("Вход", "0", None),))
+    (ticket,) = buy(school, anna, show)
+    (old,) = codes_of(anna)
+    world.gateway("POST", "/v1/ticket-keys", {"stolen": False})
+    assert codes_of(anna) == {old}
+    number = world.gateway("POST", "/v1/ticket-keys", {"stolen": True})["number"]
+    (new,) = codes_of(anna)
+    assert facts_in(world, new) == (number, *facts_in(world, old)[1:]) and " 404 " in refusal(
+        lambda: anna.get(f"/T/{old}")
+    )
+    assert "Билет возвращён" in give_back(anna, ticket)
+    eventually(
+        120,
+        "the free order is closed",
+        lambda: not world.sql("select 1 from billing.v_bought_goods where user_id = %s", anna.id),
+    )

@@ -1,0 +1,44 @@
+"""An author imports her students from a CSV file with bad rows: sees what would happen, row by row, says yes, watches
+the progress bar and takes the result; a student signs in with the code that was made for him. On a phone and at a desk,
+each page checked with axe-core in both themes."""
+import contextlib
+
+import psycopg2
+import pytest
+
+from support.deeds import serve
+from support.node import PICTURES, run_node
+from support.world import COURSE, free_port
+
+
+@pytest.fixture
+def brake_url(world):
+    """Yields an address. After POST /hold an import can be started, but the gateway passes over its locked row until
+    POST /release."""
+    with contextlib.closing(psycopg2.connect(world.database_url())) as db:
+
+        def hold():
+            db.cursor().execute("select from accounts.imports where state = 'looked_at' for key share")
+
+        with serve({"hold": hold, "release": db.rollback}) as address:
+            yield address
+
+
+def test_author_imports_students_from_a_file_with_bad_rows(world, brake_url):
+    world.gateway_url = f"http://127.0.0.1:{free_port()}"
+    world.start("web-gateway", APP_URL=world.gateway_url)
+    world.gateway(
+        "PUT", f"/v1/courses/{COURSE}", {"title": "Sample", "stepik_client_id": "c", "stepik_client_secret": "s"}
+    )
+    author = world.gateway(
+        "POST",
+        "/v1/users",
+        {"email": "author@example.org", "first_name": "Anna", "boom_code": "123456789", "locale": "en"},
+    )["id"]
+    world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
+    asked = {"email": "author@example.org", "code": "123456789", "rows": 600, "brake": brake_url}
+    print(run_node("import.mjs", world.gateway_url, PICTURES, asked))
+    made = world.sql("select count(*) from accounts.users where created_by = %s", f"user/{author}")[0][0]
+    assert made == 2 * asked["rows"], f"{made} students were made, not {2 * asked['rows']}"
+    world.assert_nothing_parked()
+    world.assert_no_surprises()

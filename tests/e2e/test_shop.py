@@ -1,0 +1,169 @@
+"""A shop opens, whose money is the sandbox's. A student finds it, signs in, is refused by the bank, pays at "YooKassa"
+or "Stripe", and sees the first video open; from a locked lesson to the provider's page it takes three taps at most.
+Given back, it closes at Boomstream. A stranger comes from the front page to a playing video in four taps, and gets the
+money back by one button on each side. Other strangers go the same way by each provider, also without JavaScript. On the
+phone the student also buys homework reviews, sends one, and sees the answer arrive. Strangers buy by an e-mail address
+alone and by Telegram; who bought by Stepik and comes back by Telegram keeps one account and one payment. A worker of
+the older system does a task through the gateway. A student gets an end of access, and a calendar app reads it. At a
+desk and on a phone, each page with axe-core. With --docs the shop's pictures of docs/pictures are made anew."""
+import re
+
+import pytest
+
+from shop import open_shop, put_on_sale, sell_work, tell_story
+from support.ends_of_access import end_a_students_access
+from support.node import PICTURES, run_node
+from support.older_worker import run_older_worker
+from support.world import COURSE, TOKEN, eventually, free_port
+
+SCREENS = ("desk", "phone")
+ABOUT = (
+    "# What you will learn\n- Write **your own programs** from the first lesson\n- Work with strings, lists and files"
+)
+PROVIDERS = ("yookassa", "stripe", "crypto_pay")
+
+
+def open_at_boomstream(world):
+    return sum(buyer["live"] for buyer in world.control("GET", "/ledger")["buyers"])
+
+
+@pytest.fixture
+def mail():
+    """The port of the mail server that the browser's script runs."""
+    return free_port()
+
+
+@pytest.fixture
+def lessons(world, mail):
+    """Starts the system with a course and its author. Returns the lessons whose videos are not free."""
+    world.gateway_url = f"http://127.0.0.1:{free_port()}"
+    world.sandbox_url = f"http://127.0.0.1:{free_port()}"
+    world.start_all(
+        web_gateway={
+            "APP_URL": world.gateway_url,
+            "SMTP_URL": f"smtp://127.0.0.1:{mail}/site.example.org",
+            "MAIL_FROM": "site@example.org",
+            "STEPIK_LOGIN_CLIENT_ID": "sandbox-client",
+            "STEPIK_LOGIN_CLIENT_SECRET": "sandbox-secret",
+            "TELEGRAM_WEB_URL": world.sandbox_url,
+            "TELEGRAM_BOT_TOKEN": "8090000001:sandbox-bot-token-known-to-everyone",
+            "TELEGRAM_BOT_USERNAME": "sandbox_bot",
+        }
+    )
+    world.start("billing")
+    world.start("fulfilment")
+    *lessons, free = [lesson for lesson, steps in world.connect_course() if steps > 0][: len(SCREENS) + 1]
+    world.attach([*lessons, free])
+    world.gateway("PUT", f"/v1/courses/{COURSE}/free-lessons", {"lessons": [{"lesson_id": free}]})
+    author = world.gateway("POST", "/v1/users", {"email": "author@example.org", "first_name": "Anna", "locale": "en"})[
+        "id"
+    ]
+    world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
+    return lessons
+
+
+@pytest.fixture
+def shop(world, lessons):
+    """Opens the shop. Returns the path of the course's product."""
+    shop = open_shop(
+        world.visitor("author@example.org"),
+        lambda method, path, body: world.control(method, f"/{path}", body),
+        COURSE,
+        "Python from the beginning",
+        {"RUB": "1500", "USD": "19", "USDT": "18"},
+        ABOUT,
+        for_buyers=True,
+    )
+    return shop
+
+
+@pytest.mark.main_path
+@pytest.mark.usefixtures("shop")
+def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
+    shop = "/shop/" + put_on_sale(
+        world.visitor("author@example.org"),
+        {"RUB": "1500"},
+        title="Python at once",
+        opening="at_once",
+        **{f"opens-{COURSE}.0.0": "on"},
+    )
+    ((student, _),) = world.enrol(1, accounts=False)
+    earlier = [user for user, in world.sql("select id::text from accounts.users")]
+    print(run_node("entry.mjs", world.gateway_url, world.sandbox_url, PICTURES, shop, mail, student))
+    made = world.sql(
+        "select u.created_by, u.telegram_id is not null, count(o.paid_at) from accounts.users u"
+        " left join billing.orders o on o.user_id = u.id where u.created_by like 'sign-in/%%'"
+        " and u.id::text <> all (%s) group by u.id order by 1",
+        earlier,
+    )
+    assert made == [
+        ("sign-in/email", False, 1),
+        ("sign-in/stepik", True, 1),
+        ("sign-in/telegram", True, 1),
+    ], f"accounts that signed up, whether they have Telegram, and their payments: {made}"
+    world.assert_nothing_parked()
+
+
+def test_purchases_by_every_provider_then_refunds_and_reports(world, lessons, shop, docs):
+    """The calendar and the older worker's statistics come last, because they report on these orders."""
+    reviews = sell_work(world.visitor("author@example.org"), COURSE, "Homework review", {"RUB": "700"})
+    who = {"reviews": f"/shop/{reviews}", "token": TOKEN, "docs": docs and str(docs)}
+    for number, (screen, (student, _)) in enumerate(zip(SCREENS, world.enrol(len(SCREENS), accounts=False))):
+        who[screen] = {
+            "email": f"{screen}@example.org",
+            "code": f"12345678{number}",
+            "lesson": lessons[number],
+            "course": COURSE,
+        }
+        world.gateway(
+            "POST",
+            "/v1/users",
+            {
+                "email": who[screen]["email"],
+                "first_name": "Ann",
+                "stepik_user_id": student,
+                "boom_code": who[screen]["code"],
+                "locale": "en",
+            },
+        )
+        world.pass_lesson(student, lessons[number])
+    tell_story(world.visitor("author@example.org"), shop)
+    by_screen = {
+        screen: dict(zip(PROVIDERS, (student for student, _ in world.enrol(len(PROVIDERS), accounts=False))))
+        for screen in (*SCREENS, "plain")
+    }
+    who["strangers"] = {**by_screen, "lesson": lessons[-1]}
+    strangers = [student for by_provider in by_screen.values() for student in by_provider.values()]
+    for student in strangers:
+        world.pass_lesson(student, lessons[-1])
+    eventually(60, "the free lesson plays", lambda: world.sql("select 1 from access.v_free_lessons"))
+    eventually(
+        60,
+        "what they passed is known here",
+        lambda: world.sql(
+            "select count(*) from learning.v_lesson_state where passed and lesson_id = any (%s)", lessons
+        )[0][0]
+        == len(SCREENS) + len(strangers),
+    )
+    print(run_node("shop.mjs", world.gateway_url, world.sandbox_url, PICTURES, shop, who))
+    paid = [p["status"] for p in world.control("GET", "/payments")["payments"]]
+    assert (
+        sorted(paid) == ["canceled"] * 2 + ["complete"] * 4 + ["open"] + ["paid"] * 3 + ["succeeded"] * 5
+    ), f"payments at the providers: {paid}"
+    seller = world.visitor("author@example.org")
+    (asked,) = world.sql("select order_id::text from billing.refund_requests")[0]
+    page, before = f"/admin/sales/orders/{asked}", open_at_boomstream(world)
+    seller.send(page, f"{page}/request", grant=re.search(r'name="grant" value="(\d+)"', seller.get(page))[1])
+    eventually(
+        60,
+        "all money that was asked for is back, and the video closed",
+        lambda: open_at_boomstream(world) == before - 1
+        and world.sql("select 1 from billing.refunds where state = 'returned' and amount = 150000"),
+    )
+    (order,) = world.sql("select order_id::text from billing.orders where state = 'paid' and total = 150000 limit 1")[0]
+    before = open_at_boomstream(world)
+    world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "1500", "reason": "a change of mind"})
+    eventually(60, "what was given back is closed at Boomstream", lambda: open_at_boomstream(world) == before - 1)
+    world.assert_nothing_parked()
+    end_a_students_access(world, seller)
+    run_older_worker(world, seller, sell_work(seller, COURSE, "Homework reviews", {"RUB": "700"}))
