@@ -108,3 +108,11 @@ TEST_CASE("times are said in the listener's zone and words")
     for (const auto* zone : {"UTC", "Nowhere/Land", "../../../etc/passwd"})
         CHECK(voice(all(), {"en", zone}, now).moment(at("2026-07-03T08:05:00Z")) == "today at 08:05 UTC");
 }
+
+TEST_CASE("the English plural is found by the singular alone, which is all that a notification carries")
+{
+    const coursegate::texts::catalogue embedded;
+    const auto* singular = "{n} second ago";
+    CHECK(embedded.text("en", singular, singular, 1) == "1 second ago");
+    CHECK(embedded.text("en", singular, singular, 21) == "21 seconds ago");
+}
