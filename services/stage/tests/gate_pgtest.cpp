@@ -1,0 +1,172 @@
+// The SQL functions that issue viewing tokens, and that authorise the edges' requests.
+#include "coursegate/testkit/database.hpp"
+#include "coursegate/testkit/sql_cases.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <string>
+
+using namespace coursegate;
+
+namespace {
+
+// A live stream, for which Anna has one ticket. Each id is the MD5 of a name.
+struct live_stream : testkit::database
+{
+    live_stream()
+    {
+        sql("insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state)"
+            " values (md5('show')::uuid, 5, 'Lesson', now(), now() + interval '2 hours', 'UTC', true, true, 'announced');"
+            "insert into stage.streams (show_id, state) values (md5('show')::uuid, 'live');"
+            "create table tickets.test_rights as select * from tickets.v_stream_rights;"
+            "create or replace view tickets.v_stream_rights as select * from tickets.test_rights;"
+            "insert into tickets.test_rights values (md5('show')::uuid, md5('anna')::uuid, 'ticket', 7)");
+    }
+};
+
+// Anna watches on her phone, with the token "old". `changes` is SQL.
+std::string viewing(const std::string& changes = "ended = null")
+{
+    return "insert into stage.viewings (token_hash, show_id, user_id, session_id, device, recording_days)"
+           " values ('old', md5('show')::uuid, md5('anna')::uuid, md5('phone')::uuid, 'phone', 7);"
+           "update stage.viewings set " +
+           changes + ";";
+}
+
+std::string ago(const std::string& interval)
+{
+    return "now() - interval '" + interval + "'";
+}
+
+std::string ended(const std::string& interval)
+{
+    return "update stage.streams set state = 'over', ended_at = " + ago(interval) + ";";
+}
+
+std::string give_token(const std::string& session, const std::string& old_token, bool takes_over)
+{
+    return "select * from stage.give_token(md5('show')::uuid, md5('anna')::uuid, md5('" + session +
+           "')::uuid, '" + old_token + "', 'new', " + (takes_over ? "true" : "false") + ", 1)";
+}
+
+std::string request(const std::string& purpose, const std::string& network = "192.0.2.1",
+    const std::string& program = "Firefox")
+{
+    return "select is_open from stage.answer_edges('{old}', array[md5('show')::uuid], '{" + purpose +
+           "}', '{" + network + "}', '{" + program + "}')";
+}
+
+} // namespace
+
+TEST_CASE("give_token admits one device for each ticket", "[gate]")
+{
+    live_stream stream;
+    const auto on_laptop = give_token("laptop", "", false);
+    const auto renew = give_token("phone", "old", false);
+    const auto tokens = [](int count, const std::string& age) {
+        return "insert into stage.token_counts (user_id, show_id, tokens, since) values (md5('anna')::uuid, md5('show')::uuid, " +
+               std::to_string(count) + ", " + ago(age) + ")";
+    };
+    const std::string no_ticket = "delete from tickets.test_rights";
+    const std::string no_recording = "update tickets.test_rights set recording_days = 0";
+
+    testkit::check_sql_cases(stream, "stage",
+        "select encode(token_hash, 'escape'), ended from stage.viewings order by 1",
+        {
+            {"a first device", "", on_laptop, "(watch,)", "(new,)"},
+            {"no ticket", no_ticket, on_laptop, "(no_ticket,)", ""},
+            {"a returned ticket", viewing() + no_ticket, renew, "(returned,)", "(old,)"},
+            {"a renewal", viewing(), renew, "(watch,)", "(new,)"},
+            {"a second device", viewing(), on_laptop, "(elsewhere,phone)", "(old,)"},
+            {"a token copied to another session", viewing(), give_token("laptop", "old", false),
+                "(elsewhere,phone)", "(old,)"},
+            {"a takeover", viewing(), give_token("laptop", "", true), "(watch,)", "(new,) (old,moved)"},
+            {"a second tab", viewing(), give_token("phone", "", false), "(watch,)", "(new,) (old,moved)"},
+            {"an idle first device", viewing("seen_at = " + ago("15 s")), on_laptop, "(watch,)",
+                "(new,) (old,moved)"},
+            {"a displaced page cannot renew", viewing("ended = 'moved'"), renew, "(moved,)", "(old,moved)"},
+            {"a displaced page can take over", viewing("ended = 'moved'"), give_token("phone", "old", true),
+                "(watch,)", "(new,) (old,moved)"},
+            {"two tickets", viewing() + "insert into tickets.test_rights table tickets.test_rights",
+                on_laptop, "(watch,)", "(new,) (old,)"},
+            {"staff", viewing() + "update tickets.test_rights set why = 'staff'", on_laptop, "(watch,)",
+                "(new,) (old,)"},
+            {"a recording", ended("167 hours"), on_laptop, "(watch,)", "(new,)"},
+            {"an expired recording", ended("168 hours"), on_laptop, "(over,)", ""},
+            {"the chat outlasts the video", ended("14 min") + no_recording, on_laptop, "(watch,)", "(new,)"},
+            {"the chat has closed", ended("15 min") + no_recording, on_laptop, "(over,)", ""},
+        });
+    testkit::check_sql_cases(stream, "stage", "select tokens from stage.token_counts",
+        {
+            {"the last token within the rate limit", tokens(59, "9 min"), on_laptop, "(watch,)", "(60)"},
+            {"above the rate limit", tokens(60, "9 min"), on_laptop, "(too_often,)", "(60)"},
+            {"a new period", tokens(60, "10 min"), on_laptop, "(watch,)", "(1)"},
+        });
+    testkit::check_sql_cases(stream, "stage", "select is_loose from stage.viewings",
+        {
+            {"a renewal soon after a refusal", viewing("refused_at = " + ago("14 s")), renew, "(watch,)",
+                "(t)"},
+            {"a later renewal", viewing("refused_at = " + ago("15 s")), renew, "(watch,)", "(f)"},
+        });
+}
+
+TEST_CASE("answer_edges authorises requests and counts the seconds watched", "[gate]")
+{
+    live_stream stream;
+    const auto video = request("picture");
+    const auto recording = request("recording");
+    const std::string rehearsal = "update stage.streams set state = 'rehearsal'";
+
+    testkit::check_sql_cases(stream, "stage",
+        "select coalesce(sum(seconds), 0)::int from stage.viewed_minutes",
+        {
+            {"a first request", viewing(), video, "(t)", "(2)"},
+            {"a duplicate request", viewing() + video, video, "(t)", "(2)"},
+            {"a later request", viewing("counted_at = " + ago("4 s")), video, "(t)", "(4)"},
+            {"a long gap", viewing("counted_at = " + ago("50 s")), video, "(t)", "(10)"},
+            {"the chat is not counted", viewing(), request("chat"), "(t)", "(0)"},
+            {"staff are not counted", viewing("is_staff = true"), video, "(t)", "(0)"},
+            {"an interruption is not counted", viewing() + "update stage.streams set state = 'away'", video,
+                "(t)", "(0)"},
+            {"an ended viewing", viewing("ended = 'returned'"), video, "", "(0)"},
+            {"an expired token", viewing("seen_at = " + ago("61 s")), video, "", "(0)"},
+            {"a rehearsal is hidden", viewing() + rehearsal, video, "(f)", "(0)"},
+            {"staff see a rehearsal", viewing("is_staff = true") + rehearsal, video, "(t)", "(0)"},
+            {"the last seconds", viewing() + ended("4 s"), video, "(t)", "(0)"},
+            {"after the end", viewing() + ended("5 s"), video, "(f)", "(0)"},
+            {"a batch with an unknown token and a wrong show", viewing(),
+                "select * from stage.answer_edges('{unknown,old,old}', array[md5('show'), md5('other'), md5('show')]::uuid[],"
+                " '{picture,picture,picture}', '{a,a,a}', '{b,b,b}')",
+                "(3,t)", "(2)"},
+        });
+    const auto paused = viewing() + ended("2 hours") + recording + ";update stage.viewings set seen_at = ";
+    testkit::check_sql_cases(stream, "stage", "select count(*) from stage.replays",
+        {
+            {"a recording", viewing() + ended("167 hours"), recording, "(t)", "(1)"},
+            {"an expired recording", viewing() + ended("168 hours"), recording, "", "(0)"},
+            {"no recording before the end", viewing(), recording, "", "(0)"},
+            {"a pause of an hour", paused + ago("60 min"), recording, "(t)", "(1)"},
+            {"a longer pause", paused + ago("61 min"), recording, "", "(1)"},
+        });
+}
+
+TEST_CASE("answer_edges binds a token to its first client", "[gate]")
+{
+    live_stream stream;
+    const auto strict = viewing() + request("picture");
+    const auto loose = viewing("is_loose = true") + request("picture");
+    const auto by_ipv6 = request("picture", "2001:db8::/64");
+
+    // A refusal is recorded only where a loose token would have avoided it.
+    testkit::check_sql_cases(stream, "stage", "select refused_at is not null from stage.viewings",
+        {
+            {"another address", strict, request("picture", "192.0.2.2"), "", "(f)"},
+            {"another program", strict, request("picture", "192.0.2.1", "VLC"), "", "(f)"},
+            {"another program for the chat", strict, request("chat", "192.0.2.1", "Safari"), "(t)", "(f)"},
+            {"another address for the chat", strict, request("chat", "192.0.2.2"), "", "(t)"},
+            {"IPv6 after IPv4", strict, by_ipv6, "", "(t)"},
+            {"a loose token allows both", loose, by_ipv6, "(t)", "(f)"},
+            {"a loose token allows no second IPv4 address", loose, request("picture", "192.0.2.2"), "",
+                "(f)"},
+        });
+}
