@@ -134,6 +134,7 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, giving):
 
 
 def test_new_gift_is_noticed_within_a_second(world, giving):
+    eventually(90, "rewards knows the first list", lambda: giving.count("rewards.sightings", "true"))
     took = []
     for gift in range(2, 12):
         world.control("PUT", f"/telegram/gifts/{gift}", {})
