@@ -65,6 +65,8 @@ def rival(school):
 
 @pytest.fixture(scope="module")
 def author(school):
+    # A course has a limited number of channels, which those of other tests may have reached.
+    school.world.sql("update telegram.channels set course_id = null where course_id = %s", COURSE)
     author = add_author(school, COURSE)
     yield author
     school.world.sql("delete from telegram.channels where added_by = %s", author.phone.id)
