@@ -4,6 +4,8 @@
 
 #include "coursegate/db/rows.hpp"
 
+#include <algorithm>
+
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(reach, (), (by_telegram, by_email, unreachable, limited, told_before))
@@ -56,17 +58,24 @@ constexpr db::statement lock_addressees{
     "telegram.lock_addressees", "select pg_advisory_xact_lock(hashtextextended('telegram.addressees', 0))"};
 
 // Telegram goes before e-mail, which is slower.
-constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
-    with found as (select * from telegram.addressees($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) where not $7 or outcome is null),
-      told as (insert into telegram.told_occasions select user_id, course_id, occasion from found
-        where outcome is null and occasion is not null on conflict do nothing),
-      fixed as (insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, course_id, is_stranger, outcome)
-        select $11::uuid, row_number() over (order by outcome is null, bot = '', n.telegram_id, user_id),
-          coalesce(n.telegram_id, 0), user_id, course_id, is_stranger and outcome is null, outcome
-        from found left join accounts.v_notice_settings n using (user_id))
-    select count(*)::int as recipients, count(*) filter (where outcome = 'declined')::int as declined,
-      count(*) filter (where outcome = 'limited')::int as limited from found)",
+constexpr db::statement select_recipients{"telegram.choose_recipients", R"(
+    select user_id, course_id, chat_id, is_stranger and outcome is null as is_stranger, coalesce(outcome, '') as outcome,
+      coalesce(occasion, '') as occasion
+    from telegram.addressees($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) a where not $7 or outcome is null
+    order by a.outcome is null, bot = '', nullif(chat_id, 0), user_id)",
     false};
+
+// Storing a recipient costs more than choosing one, so a large audience is stored in batches, each far below the
+// statement timeout.
+constexpr int recipients_per_insert = 10'000;
+
+constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
+    with given as (select * from unnest($3::uuid[], $4::bigint[], $5::bigint[], $6::boolean[], $7::text[], $8::text[])
+        with ordinality as g (user_id, course_id, chat_id, is_stranger, outcome, occasion, nth)),
+      told as (insert into telegram.told_occasions select user_id, course_id, occasion from given
+        where outcome = '' and occasion <> '' on conflict do nothing)
+    insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, course_id, is_stranger, outcome)
+    select $1::uuid, $2::int + nth, chat_id, user_id, course_id, is_stranger, nullif(outcome, '') from given)"};
 
 // A reader has one token for all letters of a course, so the link of an old letter keeps working.
 constexpr db::statement update_routes{"telegram.route_recipients", R"(
@@ -132,13 +141,20 @@ constexpr db::statement delete_reader{"telegram.forget_reader", R"(
       queued as (delete from telegram.mail_queue where user_id = $1)
     delete from telegram.told_occasions where user_id = $1)"};
 
-// Runs a statement whose first parameters are those of telegram.addressees.
-template <class... More>
-pqxx::result with_addressees(
-    db::transaction& tx, const db::statement& s, const broadcast& b, const means& by, const More&... more)
+// Runs a statement whose parameters are those of telegram.addressees.
+pqxx::result with_addressees(db::transaction& tx, const db::statement& s, const broadcast& b, const means& by)
 {
     return tx.exec(s, b.courses, name_of(b.to.who), b.to.number, b.student, b.written_by, b.is_offer,
-        b.is_automatic, by.bots, by.has_mail, letters_to_strangers_a_day, more...);
+        b.is_automatic, by.bots, by.has_mail, letters_to_strangers_a_day);
+}
+
+template <class T>
+std::vector<T> column_between(const pqxx::result& rows, const char* name, int first, int end)
+{
+    std::vector<T> out;
+    for (int i = first; i < end; ++i)
+        out.push_back(db::get<T>(rows[i], name));
+    return out;
 }
 
 bool needs_lesson(const broadcast& b)
@@ -177,10 +193,20 @@ std::optional<known_reader> find_reader(db::transaction& tx, const base::uuid& u
 void fix_recipients(db::transaction& tx, broadcast& b, const means& by)
 {
     tx.exec(lock_addressees);
-    const auto rows = with_addressees(tx, insert_recipients, b, by, b.id);
-    b.recipients = db::get<int>(rows[0], "recipients");
-    b.declined = db::get<int>(rows[0], "declined");
-    b.limited = db::get<int>(rows[0], "limited");
+    const auto rows = with_addressees(tx, select_recipients, b, by);
+    b.recipients = static_cast<int>(rows.size());
+    b.declined = b.limited = 0;
+    for (int first = 0; first < b.recipients; first += recipients_per_insert) {
+        const int end = std::min(b.recipients, first + recipients_per_insert);
+        const auto outcomes = column_between<std::string>(rows, "outcome", first, end);
+        tx.exec(insert_recipients, b.id, first, column_between<base::uuid>(rows, "user_id", first, end),
+            column_between<std::int64_t>(rows, "course_id", first, end),
+            column_between<std::int64_t>(rows, "chat_id", first, end),
+            column_between<bool>(rows, "is_stranger", first, end), outcomes,
+            column_between<std::string>(rows, "occasion", first, end));
+        b.declined += static_cast<int>(std::ranges::count(outcomes, "declined"));
+        b.limited += static_cast<int>(std::ranges::count(outcomes, "limited"));
+    }
     b.queued = b.all_settled = b.declined + b.limited;
     b.state = "sending";
     keep_broadcast(tx, b);

@@ -50,7 +50,10 @@ create table lesson_progress (
     found_by uuid, -- the transaction that turned `passed`: who tells lesson_passed
     primary key (course_id, stepik_user_id, lesson_id)
 ) with (fillfactor = 85);
-create index lesson_progress_passed on lesson_progress (course_id, lesson_id) where passed;
+-- Statistics and broadcast audiences read a large course's passes from these two alone, without the table.
+create index lesson_progress_passed on lesson_progress (course_id, lesson_id, stepik_user_id) where passed;
+create index lesson_progress_passed_by_student on lesson_progress (course_id, stepik_user_id, lesson_id)
+    include (passed, passed_before) where passed;
 
 -- Asked for one student: "check me now". The request's id makes a doubled message harmless.
 create table sync_requests (

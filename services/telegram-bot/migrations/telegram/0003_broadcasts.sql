@@ -1,8 +1,8 @@
 -- Broadcasts are written on the site, in the bot or by a rule, and reach each student by Telegram or by email. The
 -- recipients are stored before the first message is sent, so sending resumes with the same people after a crash.
 --
--- The planner inlines audience(), enrolment_of(), lesson_ahead(), readers(), way_to(), addressees(), letter_facts() and
--- broadcast_head(). Keep each a single select in `language sql`, neither volatile nor strict.
+-- The planner inlines the functions of this file that return tables. Keep each a single select in `language sql`,
+-- neither volatile nor strict.
 
 -- Functions here read views of other schemas, which may be migrated later.
 set local check_function_bodies = off;
@@ -118,100 +118,140 @@ create function enrolment_of(person uuid, course bigint) returns table (stepik_u
 -- The first lesson that the person has begun and not passed, or else the first that is not passed.
 create function lesson_ahead(person uuid, course bigint) returns table (lesson_id bigint, title text)
 language sql stable as $$
-    select t.lesson_id, coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) from learning.v_structure t
-    left join learning.v_lesson_state l on l.course_id = course and l.lesson_id = t.lesson_id
-        and l.stepik_user_id = (select e.stepik_user_id from telegram.enrolment_of(person, course) e)
-    where t.course_id = course and not t.vanished and t.gradable_steps > 0 and l.passed is not true
-    order by coalesce(l.steps_passed, 0) = 0, t.module_position, t.lesson_position limit 1 $$;
+    with lessons as not materialized (
+        select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
+    progress as not materialized (select * from learning.v_lesson_state where course_id = course
+        and stepik_user_id = (select e.stepik_user_id from telegram.enrolment_of(person, course) e))
+    -- The first case is cheap, and it is that of every stuck student. OFFSET keeps it a lookup of the begun lessons.
+    select lesson_id, (select coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) from lessons t
+        where t.lesson_id = ahead.lesson_id)
+    from (select coalesce(
+        (select t.lesson_id from progress l, lateral (select * from lessons where lesson_id = l.lesson_id offset 0) t
+            where not l.passed and l.steps_passed > 0 order by t.module_position, t.lesson_position limit 1),
+        (select lesson_id from lessons where lesson_id not in (select lesson_id from progress where passed)
+            order by module_position, lesson_position limit 1)) as lesson_id offset 0) ahead
+    where lesson_id is not null $$;
+
+-- The students who have passed all lessons of a course but one. Each of them has passed one of the last two lessons, so
+-- nobody else's passes are counted.
+create function finishing_students(course bigint) returns table (stepik_user_id bigint) language sql stable as $$
+    with lessons as materialized (
+        select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0)
+    select stepik_user_id from (
+        select distinct stepik_user_id from learning.v_lesson_state where course_id = course and passed and lesson_id = any (
+            array(select lesson_id from lessons order by module_position desc, lesson_position desc limit 2)) offset 0) far
+    where (select count(*) - 1 from lessons) = (
+        select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
+        where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed) $$;
 
 -- The people of an audience, each once, with the course that they visited last. `number` is days for the kind 'quiet',
 -- and a lesson's id for 'passed' and 'unpassed'. 'stuck' and 'away' are the filters of the site's list of students.
 create function readers(courses bigint[], kind text, number bigint, student uuid)
-returns table (user_id uuid, course_id bigint, last_viewed timestamptz) language sql stable as $$
-    select distinct on (user_id) * from (
-        select s.user_id, e.course_id, e.last_viewed from learning.v_enrolments e
+returns table (user_id uuid, course_id bigint, last_viewed timestamptz, by_enrolment boolean) language sql stable as $$
+    with active as not materialized (
+        select * from learning.v_enrolments e where e.left_at is null and not e.is_teacher and e.course_id = any (courses)),
+    -- One branch for each kind: the planner drops the others, and joins the one that is left as a whole.
+    chosen as (
+        select * from active where kind = 'everybody'
+        union all
+        select * from active
+        where kind = 'quiet' and coalesce(last_viewed, date_joined, '-infinity') < now() - number * interval '1 day'
+        union all
+        select * from active e where kind = 'passed' and exists (select from learning.v_lesson_state l
+            where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, number, e.stepik_user_id) and l.passed
+                and l.course_id = any (courses))
+        union all
+        select * from active e where kind = 'unpassed' and not exists (select from learning.v_lesson_state l
+            where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, number, e.stepik_user_id) and l.passed
+                and l.course_id = any (courses))
+        union all
+        select e.* from active e join accounts.v_people_in_need p using (course_id, stepik_user_id)
+        where kind in ('stuck', 'away') and p.need = kind and (kind = 'stuck' or not exists (select from active o
+            where o.stepik_user_id = e.stepik_user_id and o.last_viewed >= now() - interval '14 days'))
+        union all
+        select e.* from unnest(courses) c (id) cross join lateral telegram.finishing_students(c.id) f
+        join active e on e.course_id = c.id and e.stepik_user_id = f.stepik_user_id where kind = 'finishing'),
+    found as (
+        select s.user_id, e.course_id, e.last_viewed, true as by_enrolment from chosen e
         join accounts.v_students s on s.stepik_user_id = e.stepik_user_id and not exists (
             select from accounts.v_stepik_notes n where n.user_id = s.user_id and e.course_id <> all (n.courses))
-        where kind <> 'one' and e.course_id = any (readers.courses) and e.left_at is null and not e.is_teacher
-            and e.course_id <> all (array(select a.course_id from catalog.v_access_ends a where a.access_until <= now()))
+        where kind <> 'one'
+            and e.course_id not in (select a.course_id from catalog.v_access_ends a where a.access_until <= now())
             and not exists (select from accounts.v_student_ends a
                 where a.user_id = s.user_id and a.course_id = e.course_id and a.access_until <= now())
-            and case when kind = 'quiet'
-                    then coalesce(e.last_viewed, e.date_joined, '-infinity') < now() - number * interval '1 day'
-                when kind in ('passed', 'unpassed') then (kind = 'passed') = exists (
-                    select from learning.v_lesson_state l where l.course_id = e.course_id
-                        and l.stepik_user_id = e.stepik_user_id and l.lesson_id = number and l.passed)
-                when kind in ('stuck', 'away') then exists (select from accounts.v_people_in_need p
-                        where p.need = kind and p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id)
-                    and (kind = 'stuck' or not exists (select from learning.v_enrolments o
-                        where o.course_id = any (readers.courses) and o.stepik_user_id = e.stepik_user_id
-                            and o.left_at is null and not o.is_teacher and o.last_viewed >= now() - interval '14 days'))
-                when kind = 'finishing' then (
-                    select count(*) > 1 and count(*) filter (where l.passed is not true) = 1 from learning.v_structure t
-                    left join learning.v_lesson_state l on l.course_id = t.course_id and l.lesson_id = t.lesson_id
-                        and l.stepik_user_id = e.stepik_user_id
-                    where t.course_id = e.course_id and not t.vanished and t.gradable_steps > 0)
-                else kind = 'everybody' end
         union all
-        select b.user_id, b.course_id, null from billing.v_buyers b join accounts.v_students s using (user_id)
+        select b.user_id, b.course_id, null, false from billing.v_buyers b join accounts.v_students s using (user_id)
         where kind = 'everybody' and b.course_id = any (readers.courses) and exists (select from access.v_entitlements t
             where t.user_id = b.user_id and t.course_id = b.course_id and coalesce(t.until > now(), true))
         union all
-        select student, readers.courses[1], null where kind = 'one') found
-    order by user_id, last_viewed desc nulls last, course_id $$;
+        select student, readers.courses[1], null, false where kind = 'one')
+    -- After DISTINCT ON or "nth = 1" the planner would expect a few hundred people, and look each of them up singly.
+    select user_id, course_id, last_viewed, by_enrolment from (select *, row_number() over (
+        partition by user_id order by last_viewed desc nulls last, course_id, by_enrolment desc) as nth from found) f
+    where nth <= 1 $$;
 
--- How a letter about `course` reaches a person now; always one row. `bot`: the first of `bots` that the person talks
--- to, '' for e-mail, null for no way. Telegram is for people who are enrolled or have paid: of others the staff know
--- only the e-mail, and a count must not tell them more. `is_stranger`: the person has neither paid nor come in to an
--- account that an author made.
-create function way_to(person uuid, course bigint, writer uuid, is_offer boolean, bots text[], has_mail boolean)
-returns table (bot text, is_stranger boolean) language sql stable as $$
-    select case when not exists (select from accounts.v_refused_senders x where x.user_id = person
-                and (x.sender in ('course/' || course, 'user/' || writer) or x.sender in (
-                    select 'user/' || a.user_id from accounts.v_roles a where a.role = 'author' and a.course_id = course)))
-            then coalesce(
-                (select c.bot from telegram.chats c left join telegram.bots b on b.name = c.bot
-                    where n.by_telegram and (k.has_paid or k.is_enrolled) and c.bot = any (way_to.bots)
-                        and c.chat_id = n.telegram_id and not c.is_group and c.gone_at is null
-                        and (coalesce(b.courses, '{}') = '{}' or course = any (b.courses))
-                    order by array_position(way_to.bots, c.bot) limit 1),
-                (select '' from accounts.v_readers r where r.user_id = person and has_mail and n.by_email and n.email <> ''
-                    and (not is_offer or r.wants_offers or exists (select from billing.v_offer_consents o
-                        where o.user_id = person and o.given_at > coalesce(r.offers_decided_at, '-infinity')))))
+-- The people of an audience, and how a broadcast reaches each of them now. `bot`: the first of `bots` that the person
+-- talks to, '' for email, null for no way. Telegram is for people who are enrolled or have paid: of others the staff
+-- know only the email, and a count must not tell them more. `is_stranger`: the person has neither paid nor come in to
+-- an account that an author made. What everybody needs is joined; the subqueries run only for those who need them.
+create function ways(courses bigint[], kind text, number bigint, student uuid, writer uuid, is_offer boolean,
+    bots text[], has_mail boolean)
+returns table (user_id uuid, course_id bigint, last_viewed timestamptz, chat_id bigint, bot text, is_stranger boolean)
+language sql stable as $$
+    select distinct on (r.user_id) r.user_id, r.course_id, r.last_viewed, coalesce(n.telegram_id, 0),
+        case when x.user_id is not null then null
+            when t.bot is not null and n.by_telegram and (k.is_enrolled or k.has_paid) then t.bot
+            when has_mail and n.by_email and n.email <> '' and (not is_offer or p.wants_offers or exists (
+                select from billing.v_offer_consents o
+                where o.user_id = r.user_id and o.given_at > coalesce(p.offers_decided_at, '-infinity'))) then ''
         end,
-        not k.has_paid and (not k.is_enrolled or (n.telegram_id is null
-            and exists (select from accounts.v_stepik_notes s where s.user_id = person)
-            and not exists (select from accounts.v_emails p where p.user_id = person and p.proved_at is not null)))
-    from (select exists (select from billing.v_buyers b where b.user_id = person and b.course_id = course) as has_paid,
-        exists (select from telegram.enrolment_of(person, course)) as is_enrolled offset 0) k
-    left join accounts.v_notice_settings n on n.user_id = person $$;
+        (not k.is_enrolled or (n.telegram_id is null
+            and exists (select from accounts.v_stepik_notes s where s.user_id = r.user_id)
+            and not exists (select from accounts.v_emails m where m.user_id = r.user_id and m.proved_at is not null)))
+            and not k.has_paid
+    from telegram.readers(courses, kind, number, student) r
+    left join accounts.v_notice_settings n on n.user_id = r.user_id
+    left join accounts.v_readers p on p.user_id = r.user_id and is_offer
+    left join accounts.v_refused_senders x on x.user_id = r.user_id
+        and (x.sender in ('course/' || r.course_id, 'user/' || writer) or x.sender in (
+            select 'user/' || a.user_id from accounts.v_roles a where a.role = 'author' and a.course_id = r.course_id))
+    left join telegram.chats t on t.bot = any (ways.bots) and t.chat_id = n.telegram_id and not t.is_group and t.gone_at is null
+        and (t.bot, r.course_id) not in (select b.name, c.id from telegram.bots b, unnest(ways.courses) c (id)
+            where b.courses <> '{}' and c.id <> all (b.courses))
+    cross join lateral (select r.by_enrolment or exists (select from telegram.enrolment_of(r.user_id, r.course_id)) as is_enrolled,
+        exists (select from billing.v_buyers b where b.user_id = r.user_id and b.course_id = r.course_id) as has_paid) k
+    order by r.user_id, array_position(ways.bots, t.bot) $$;
+
+-- The same for one person; always one row.
+create function way_to(person uuid, course bigint, writer uuid, is_offer boolean, bots text[], has_mail boolean)
+returns table (bot text) language sql stable as $$
+    select bot from telegram.ways(array[course], 'one', 0, person, writer, is_offer, bots, has_mail) $$;
 
 -- Whom a letter would reach now; the count before sending and the list of recipients both come from here. `outcome` is
 -- null for people who get the letter. The daily limit counts for all courses of these courses' authors together.
 -- An automatic letter leaves out who was told of the occasion, and who has not been on Stepik for 30 days.
 create function addressees(courses bigint[], kind text, number bigint, student uuid, writer uuid, is_offer boolean,
     is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
-returns table (user_id uuid, course_id bigint, occasion text, was_told boolean, bot text, is_stranger boolean, outcome text)
+returns table (user_id uuid, course_id bigint, occasion text, was_told boolean, chat_id bigint, bot text, is_stranger boolean, outcome text)
 language sql stable as $$
     with found as materialized (
-        select r.user_id, r.course_id, o.occasion, t.was_told, w.bot, w.is_stranger
-        from telegram.readers(courses, kind, number, student) r
+        select r.user_id, r.course_id, o.occasion, t.was_told, r.chat_id, r.bot, r.is_stranger
+        from telegram.ways(courses, kind, number, student, writer, is_offer, bots, has_mail) r
         cross join lateral (select case kind when 'finishing' then kind
             when 'away' then 'away/' || (r.last_viewed at time zone 'UTC')::date
             when 'stuck' then 'stuck/' || coalesce((select lesson_id from telegram.lesson_ahead(r.user_id, r.course_id)), 0)
             end as occasion offset 0) o
-        cross join lateral (select exists (select from telegram.told_occasions t
+        cross join lateral (select o.occasion is not null and exists (select from telegram.told_occasions t
             where t.user_id = r.user_id and t.course_id = r.course_id and t.occasion = o.occasion) as was_told) t
-        cross join lateral telegram.way_to(r.user_id, r.course_id, writer, is_offer, bots, has_mail) w
         where not is_automatic or (not t.was_told and r.last_viewed > now() - interval '30 days'))
     select *, case when bot is null then 'declined'
-        when is_stranger and count(*) filter (where is_stranger and bot is not null) over (order by user_id)
-            > strangers_a_day - (select count(*) from telegram.broadcasts b
+        when is_stranger and user_id >= (select user_id from found where is_stranger and bot is not null order by user_id
+            limit 1 offset greatest(0, strangers_a_day - (select count(*) from telegram.broadcasts b
                 join telegram.broadcast_recipients r using (broadcast_id)
                 where b.created_at > now() - interval '3 days' and b.started_at > now() - interval '1 day' and r.is_stranger
                     and (r.course_id = any (addressees.courses) or r.course_id in (
                         select theirs.course_id from accounts.v_roles a join accounts.v_roles theirs using (user_id, role)
-                        where role = 'author' and a.course_id = any (addressees.courses))))
+                        where role = 'author' and a.course_id = any (addressees.courses))))))
         then 'limited' end
     from found $$;
 
