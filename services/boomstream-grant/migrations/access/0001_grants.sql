@@ -65,6 +65,11 @@ create table grants (
     constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))
 ) with (fillfactor = 70);
 create index grants_unfinished on grants (course_id, lane) where state in ('wanted', 'asked', 'failed');
+-- A course's statistics count v_grants from these two alone, so they repeat the view's condition.
+create index grants_confirmed on grants (course_id, lesson_id, user_id)
+    where state = 'confirmed' and entitled_by is distinct from 'monitor';
+create index grants_by_confirmation on grants (course_id, confirmed_at)
+    where confirmed_at is not null and entitled_by is distinct from 'monitor';
 -- Whose word may have ended while Boomstream was being asked.
 create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'asked' or closing);
 

@@ -187,14 +187,20 @@ create function courses_of_student(person uuid) returns table (course_id bigint)
 create function furthest_lessons(course bigint)
 returns table (stepik_user_id bigint, date_joined timestamptz, last_viewed timestamptz, lesson_id bigint, is_gone boolean)
 language sql stable as $$
-    with places as materialized (
-            select lesson_id, row_number() over (order by module_position, lesson_position, lesson_id) as nth
+    with last_first as materialized (
+            select array_agg(lesson_id order by module_position desc, lesson_position desc, lesson_id desc) as lessons
             from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
-        far as materialized (select l.stepik_user_id, max(p.nth) as nth from learning.v_lesson_state l
-            join places p using (lesson_id) where l.course_id = course and l.passed group by l.stepik_user_id)
-    select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(p.lesson_id, 0),
+        passes as (select stepik_user_id, array_agg(lesson_id) as lessons from learning.v_lesson_state
+            where course_id = course and passed group by stepik_user_id),
+        -- Most students pass lessons in order, so there are few different sets of passes. Each is searched once.
+        far as materialized (select array_agg(stepik_user_id) as students, (
+                select id from unnest((select lessons from last_first)) with ordinality l (id, nth)
+                where id = any (p.lessons) order by nth limit 1) as lesson_id
+            from passes p group by p.lessons)
+    select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(f.lesson_id, 0),
         coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days'
-    from learning.v_enrolments e left join far f using (stepik_user_id) left join places p on p.nth = f.nth
+    from learning.v_enrolments e
+    left join (select unnest(students) as stepik_user_id, lesson_id from far) f using (stepik_user_id)
     where e.course_id = course and e.left_at is null and not e.is_teacher $$;
 
 -- The lessons that are still open to students who have left their course. What was closed just now counts no more,

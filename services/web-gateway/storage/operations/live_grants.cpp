@@ -13,7 +13,8 @@ BOOST_DESCRIBE_STRUCT(access_times, (), (hour, count, p50, p95, p99))
 
 namespace {
 
-// The newest first. With $11: these grants alone, the last changed first.
+// The newest first. With $11: these grants alone, the last changed first. "u.id is not null" makes a
+// search an inner join, which starts from the people if few match, and from the newest grants if many do.
 constexpr db::statement select_grants{"access.watch_grants", R"(
     select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
@@ -23,9 +24,9 @@ constexpr db::statement select_grants{"access.watch_grants", R"(
     left join catalog.courses c on c.course_id = g.course_id
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
     where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)
-      and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or g.user_id = any (array(
-        select p.id from accounts.users p where accounts.words_of(p) ilike $4
-          or p.stepik_user_id = case when $4 ~ '^% ?[0-9]{1,18}%$' then translate($4, '% ', '')::bigint end)))
+      and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or (u.id is not null and (
+        accounts.words_of(u) ilike $4
+          or u.stepik_user_id = case when $4 ~ '^% ?[0-9]{1,18}%$' then translate($4, '% ', '')::bigint end)))
       and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)
       and ($9::uuid is null or g.grant_id < $9) and ($11::uuid[] is null or g.grant_id = any ($11))

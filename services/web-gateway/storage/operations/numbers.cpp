@@ -3,11 +3,12 @@
 #include "coursegate/db/rows.hpp"
 
 #include <algorithm>
+#include <map>
 #include <numeric>
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(lesson_numbers, (), (lesson_id, passable, has_video, passed, opened, watched, finished))
+BOOST_DESCRIBE_STRUCT(lesson_numbers, (), (lesson_id, passable, has_video, passed, watched, finished))
 BOOST_DESCRIBE_STRUCT(last_passed, (), (lesson_id, people, gone))
 
 namespace {
@@ -17,7 +18,7 @@ constexpr db::statement select_people{"learning.count_people", R"(
       count(*) filter (where last_viewed > now() - interval '7 days')::int as active
     from learning.v_enrolments where course_id = $1 and left_at is null and not is_teacher)"};
 
-// Who has left or teaches is in no number, and nothing is open when access has ended.
+// Who has left or teaches is in no number.
 constexpr db::statement select_lessons{"learning.count_lessons", R"(
     with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrolments e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
@@ -25,17 +26,10 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
     select s.lesson_id, s.lesson_title, s.module_title, s.gradable_steps > 0 as passable,
       exists (select 1 from catalog.lesson_media m where m.course_id = s.course_id
         and m.lesson_id = s.lesson_id) as has_video,
-      coalesce(p.people, 0) as passed, coalesce(g.people, 0) as opened, coalesce(w.people, 0) as watched,
-      coalesce(f.people, 0) as finished
+      (select count(*)::int from learning.v_lesson_state l where l.course_id = $1 and l.lesson_id = s.lesson_id and l.passed
+        and not exists (select from others o where o.stepik_user_id = l.stepik_user_id)) as passed,
+      coalesce(w.people, 0) as watched, coalesce(f.people, 0) as finished
     from learning.v_structure s
-    left join (select lesson_id, count(*)::int as people from learning.v_lesson_state l
-      where course_id = $1 and passed
-        and not exists (select from others o where o.stepik_user_id = l.stepik_user_id)
-      group by lesson_id) p on p.lesson_id = s.lesson_id
-    left join (select lesson_id, count(distinct user_id)::int as people from access.v_grants g
-      where course_id = $1 and state = 'confirmed' and not exists (select from others o where o.user_id = g.user_id)
-        and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now())
-      group by lesson_id) g on g.lesson_id = s.lesson_id
     left join (select lesson_id, count(*)::int as people from accounts.watched a
       where course_id = $1 and not exists (select from others o where o.user_id = a.user_id)
       group by lesson_id) w on w.lesson_id = s.lesson_id
@@ -44,6 +38,17 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
       group by lesson_id) f on f.lesson_id = s.lesson_id
     where s.course_id = $1 and not s.vanished
     order by s.module_position, s.lesson_position, s.lesson_id)"};
+
+// Counts the same people. Nothing is open when access has ended. A student may have several grants of a lesson;
+// ORDER BY has them dropped in the order of the index, without a hash table.
+constexpr db::statement select_opened{"access.count_opened_lessons", R"(
+    with others as materialized (select u.id as user_id from learning.v_enrolments e join accounts.users u using (stepik_user_id)
+      where e.course_id = $1 and (e.left_at is not null or e.is_teacher))
+    select s.lesson_id, (select count(*)::int from (select distinct user_id from access.v_grants g
+          where g.course_id = $1 and g.lesson_id = s.lesson_id and g.state = 'confirmed' order by user_id) g
+        where not exists (select from others o where o.user_id = g.user_id)) as people
+    from learning.v_structure s where s.course_id = $1 and not s.vanished
+      and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now()))"};
 
 constexpr db::statement select_days{"access.grants_per_day", R"(
     select width_bucket(confirmed_at, $2::timestamptz[]) as nth, count(*)::int as grants
@@ -101,8 +106,12 @@ course_numbers numbers_of(
     const auto people_row = tx.exec(select_people, course_id)[0];
     out.enrolled = db::get<int>(people_row, "enrolled");
     out.active = db::get<int>(people_row, "active");
+    std::map<std::int64_t, int> opened;
+    for (const auto& r : tx.exec(select_opened, course_id))
+        opened[db::get<std::int64_t>(r, "lesson_id")] = db::get<int>(r, "people");
     for (const auto& r : tx.exec(select_lessons, course_id)) {
         auto l = db::read<lesson_numbers>(r);
+        l.opened = opened[l.lesson_id];
         l.title = db::get_optional<std::string>(r, "lesson_title").value_or("");
         l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
         out.lessons.push_back(std::move(l));

@@ -98,32 +98,39 @@ constexpr db::statement select_stuck{"accounts.stuck_students", R"(
 constexpr db::statement take_needs_turn{"accounts.turn_for_people_in_need",
     "select pg_try_advisory_xact_lock(hashtextextended('people_in_need', $1::bigint)) as is_mine"};
 
+// Notes the next $3 students after the id $2, and returns the last id, or null at the end of the course. Reads only as
+// much of each student's progress as decides the case; OFFSET keeps these lookups by student.
 constexpr db::statement note_needs{"accounts.note_people_in_need", R"(
-    with progress as materialized (
-      select l.stepik_user_id, bool_or(not l.passed and l.steps_passed > 0) as has_begun,
-        coalesce(max(l.passed_before) filter (where l.passed) > now() - interval '7 days', false) as gets_on,
-        count(s.lesson_id) filter (where l.passed) as passed
-      from learning.v_lesson_state l left join learning.v_structure s on s.course_id = l.course_id
-        and s.lesson_id = l.lesson_id and not s.vanished and s.gradable_steps > 0
-      where l.course_id = $1 group by l.stepik_user_id),
+    with lessons as materialized (select lesson_id from learning.v_structure
+      where course_id = $1 and not vanished and gradable_steps > 0),
+    batch as materialized (select * from learning.v_enrolments where course_id = $1 and stepik_user_id > $2
+      order by stepik_user_id limit $3),
+    batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
     found as materialized (
       select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
-          when e.last_viewed > now() - interval '14 days' and p.has_begun and not p.gets_on
-            and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days' then 'stuck'
-          when e.last_viewed < now() - interval '14 days' and coalesce(p.passed, 0) < (select count(*)
-              from learning.v_structure where course_id = $1 and not vanished and gradable_steps > 0) then 'away'
+          when e.last_viewed > now() - interval '14 days' and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days'
+            and not exists (select from learning.v_lesson_state l where l.course_id = $1
+              and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days' offset 0)
+            and exists (select from learning.v_lesson_state l where l.course_id = $1
+              and l.stepik_user_id = e.stepik_user_id and not l.passed and l.steps_passed > 0 offset 0) then 'stuck'
+          when e.last_viewed < now() - interval '14 days' and (select count(*) from lessons) > (
+            select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
+            where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and l.passed) then 'away'
         end as need
-      from learning.v_enrolments e left join progress p on p.stepik_user_id = e.stepik_user_id
+      from batch e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
-      where e.course_id = $1 and e.left_at is null and not e.is_teacher),
+      where e.left_at is null and not e.is_teacher),
     gone as (
-      delete from accounts.people_in_need n where course_id = $1
-        and not exists (select from found f where f.need = n.need and f.stepik_user_id = n.stepik_user_id))
-    insert into accounts.people_in_need as n (need, course_id, stepik_user_id, last_viewed)
-    select need, $1, stepik_user_id, last_viewed from found where need is not null
-    on conflict (need, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
-      where n.last_viewed is distinct from excluded.last_viewed)",
+      delete from accounts.people_in_need where course_id = $1 and stepik_user_id > $2
+        and coalesce(stepik_user_id <= (select last_id from batch_end), true)
+        and (need, stepik_user_id) not in (select need, stepik_user_id from found where need is not null)),
+    noted as (
+      insert into accounts.people_in_need as n (need, course_id, stepik_user_id, last_viewed)
+      select need, $1, stepik_user_id, last_viewed from found where need is not null
+      on conflict (need, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
+        where n.last_viewed is distinct from excluded.last_viewed)
+    select last_id from batch_end)",
     false};
 
 constexpr db::statement select_all_courses{
@@ -184,8 +191,12 @@ std::vector<listed_person> list_people(db::transaction& tx, const student_scope&
 
 void note_people_in_need(db::transaction& tx, std::int64_t course_id)
 {
-    if (db::get<bool>(tx.exec(take_needs_turn, course_id)[0], "is_mine"))
-        tx.exec(note_needs, course_id);
+    constexpr int students_per_batch = 20'000;
+    if (!db::get<bool>(tx.exec(take_needs_turn, course_id)[0], "is_mine"))
+        return;
+    for (std::optional<std::int64_t> after = 0; after;)
+        after = db::get_optional<std::int64_t>(
+            tx.exec(note_needs, course_id, *after, students_per_batch)[0], "last_id");
 }
 
 std::vector<std::int64_t> all_courses(db::transaction& tx)
