@@ -63,13 +63,18 @@ std::vector<requirement> missing_for(const design& d, const candidate& c)
     return out;
 }
 
+void keep_longest_name(forecast& f, const std::string& name)
+{
+    if (characters_in_name(name) > characters_in_name(f.longest_name) && is_holder_name(name))
+        f.longest_name = name;
+}
+
 forecast forecast_of(const design& d, const std::vector<candidate>& all)
 {
     forecast out;
     for (const auto& c : all) {
-        if (!c.is_left_out && is_holder_name(c.name) &&
-            characters_in_name(c.name) > characters_in_name(out.longest_name))
-            out.longest_name = c.name;
+        if (!c.is_left_out)
+            keep_longest_name(out, c.name);
         const auto missing = missing_for(d, c);
         if (c.has_certificate)
             ++out.already;

@@ -70,6 +70,9 @@ struct forecast
     std::vector<std::int64_t> unfinishable{}; // the design's courses that have no lesson with graded steps
 };
 
+// Makes `name` the forecast's longest name if it is longer, and can stand on a certificate.
+void keep_longest_name(forecast& f, const std::string& name);
+
 // Fills everything but `unfinishable`.
 forecast forecast_of(const design& d, const std::vector<candidate>& all);
 

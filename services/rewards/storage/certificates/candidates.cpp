@@ -16,18 +16,21 @@ constexpr db::statement select_design_lessons{"rewards.lessons_of_design", R"(
     select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.vanished
     from unnest($1::bigint[]) with ordinality as c (course_id, nth)
     left join catalog.v_course_heads h using (course_id) left join learning.v_structure s using (course_id)
-    order by c.nth)"};
+    order by c.nth, s.module_position, s.lesson_position)"};
 
 // $1: the design, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the
-// people; null: everybody. An order counts, too, while billing and this daemon follow a joined account at
-// different moments. A Stepik account can be unlinked and linked to a friend's account, so a student whose passes
-// have earned another account's valid certificate is left out.
+// people; null: everybody who has a certificate's row or has passed the last of these lessons, since nobody else
+// can have finished. An order counts, too, while billing and this daemon follow a joined account at different
+// moments. A Stepik account can be unlinked and linked to a friend's account, so a student whose passes have
+// earned another account's valid certificate is left out.
 constexpr db::statement select_certificate_cases{"rewards.certificate_cases", R"(
     with people as (
       select user_id, stepik_user_id from accounts.v_students where user_id = any($6::uuid[])
       union
       select s.user_id, e.stepik_user_id from learning.v_enrolments e left join accounts.v_students s using (stepik_user_id)
-      where $6 is null and e.course_id = any($2::bigint[])
+      where $6 is null and e.course_id = any($2::bigint[]) and e.stepik_user_id in (
+        select stepik_user_id from learning.v_lesson_state where passed
+          and course_id = ($4::bigint[])[cardinality($4::bigint[])] and lesson_id = ($5::bigint[])[cardinality($5::bigint[])])
       union
       select user_id, s.stepik_user_id from rewards.certificates c join accounts.v_students s using (user_id)
       where $6 is null and c.design_id = $1::uuid)
@@ -59,6 +62,13 @@ constexpr db::statement select_certificate_cases{"rewards.certificate_cases", R"
       from rewards.sittings s join rewards.exams e using (exam_id)
       where s.exam_id = $3::uuid and s.user_id = p.user_id and s.is_passed and not s.is_trial
       order by percent desc, s.handed_in_at limit 1) x on true)"};
+
+// The names of the students who may still earn the design's certificate.
+constexpr db::statement select_student_names{"rewards.names_of_students", R"(
+    select distinct n.first_name || ' ' || n.last_name as name
+    from learning.v_enrolments e join accounts.v_students s using (stepik_user_id) join accounts.v_names n using (user_id)
+    where e.course_id = any($2::bigint[]) and (e.stepik_user_id in (select * from rewards.left_out($2))) is not true
+      and not exists (select from rewards.certificates c where c.design_id = $1::uuid and c.user_id = s.user_id))"};
 
 constexpr db::statement select_exam_on_paper{
     "rewards.exam_on_paper", "select title, pass_percent from rewards.exams where exam_id = $1"};
@@ -148,6 +158,8 @@ std::vector<candidate> candidates_of(db::transaction& tx, const design& d)
 forecast who_would_get(db::transaction& tx, const design& d)
 {
     auto out = forecast_of(d, candidates_of(tx, d));
+    for (const auto& row : tx.exec(select_student_names, d.design_id, d.courses))
+        keep_longest_name(out, input::cleaned(db::get<std::string>(row, "name")));
     for (const auto& c : counted_lessons_of(tx, d).courses)
         if (c.passable == 0)
             out.unfinishable.push_back(c.course_id);

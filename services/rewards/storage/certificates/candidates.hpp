@@ -15,10 +15,10 @@ namespace coursegate::rewards {
 // "Why have I none yet?" is missing_for(d, candidate_of(tx, d, user_id)).
 candidate candidate_of(db::transaction& tx, const design& d, const base::uuid& user_id);
 
-// Everybody who is enrolled in a course of the design, with or without an account, or has earned it.
+// The students who have passed the design's last lesson, with or without an account, or have earned it.
 std::vector<candidate> candidates_of(db::transaction& tx, const design& d);
 
-// The same with the rows of rewards.certificates, for these accounts (ended ones are left out) or for everybody.
+// The same with the rows of rewards.certificates, for these accounts (ended ones are left out) or for all of them.
 std::vector<certificate_case> certificate_cases(
     db::transaction& tx, const design& d, const std::optional<std::vector<base::uuid>>& user_ids);
 
