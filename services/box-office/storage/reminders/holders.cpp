@@ -26,10 +26,11 @@ constexpr db::statement select_listed_holders{"tickets.select_listed_holders", R
       order by t.number limit $5) page
     order by number)"};
 
+// OFFSET has the costly came_at computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
     select count(*)::int as tickets, count(*) filter (where came_at is null)::int as absent,
       count(*) filter (where came_at is null and is_free)::int as absent_free
-    from tickets.attendances where show_id = $1)"};
+    from (select came_at, is_free from tickets.attendances where show_id = $1 offset 0) a)"};
 
 // A ticket that its holder has just given back still counts: billing learns of that a moment later.
 constexpr db::statement select_orders_without_ticket{"tickets.select_orders_without_ticket", R"(
