@@ -15,8 +15,8 @@ import uuid
 
 import pytest
 
-from support.large_school import ADMINISTRATOR, DAEMONS, OWNER, LargeSchool
-from support.phone import Phone, open_staff_commands
+from support.large_school import DAEMONS, LargeSchool
+from support.phone import Phone
 from support.site_data import FIRST
 from support.world import COURSE, ROOT, World, eventually
 
@@ -27,7 +27,7 @@ MAX_STATEMENT_MS = 2000
 AUDIENCES = ("everybody", "stuck", "away", "finishing", "quiet_7", "passed_{lesson}", "unpassed_{lesson}")
 SEARCHES = ("Student", "student.4711@example.org")  # One finds everybody, and the other finds one person.
 MAX_OPTIONS = 8  # A longer list of a filter holds values of one kind, such as the audit log's actions.
-STAFF = {"owner": OWNER, "administrator": ADMINISTRATOR}
+STAFF = ("owner", "administrator")
 
 # The value of a route's parameter, by the path before it. The names in braces are keys of LargeSchool.ids.
 PARAMETERS = {
@@ -152,7 +152,7 @@ def send_broadcast(school, audience):
 
 
 @pytest.fixture(scope="module")
-def ids(school, slow_log):
+def ids(school):
     return {**school.ids, "broadcast": send_broadcast(school, "everybody")[0]}
 
 
@@ -236,7 +236,7 @@ def test_broadcast(school, slow, audience):
 
 @pytest.mark.parametrize("role", STAFF)
 def test_every_staff_page(school, slow, ids, role):
-    visitor = school.world.visitor(STAFF[role])
+    visitor = school.sign_in(role)
     seen, variants, unexpected = set(), [], {}
 
     def visit(url, expected=200):
@@ -317,7 +317,6 @@ class BotWalk:
 @pytest.mark.parametrize("role", STAFF)
 def test_every_bot_screen(school, slow, ids, role):
     walk = BotWalk(school.world, school.promote_student(role), slow)
-    open_staff_commands(school.world)
     for command in bot_table("routes.cpp", "commands"):
         walk.send(f"/{command}")
     for button in UNLINKED_BUTTONS:

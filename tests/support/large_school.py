@@ -60,7 +60,22 @@ class LargeSchool:
         telegram_id = self.students.on_telegram(nth + 1)[nth]
         user = self._value("select id::text from accounts.users where telegram_id = %s", telegram_id)
         self.world.gateway("PUT", f"/v1/users/{user}/roles", {**grant, "reason": "helps out"})
+        self._pass_second_factor(user)
         return telegram_id
+
+    def sign_in(self, role):
+        """Returns the "owner" or the "administrator" as a Visitor."""
+        visitor = self.world.visitor({"owner": OWNER, "administrator": ADMINISTRATOR}[role])
+        self._pass_second_factor(self.ids[role])
+        return visitor
+
+    def _pass_second_factor(self, user):
+        self.world.sql(
+            "insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)"
+            " values (%s, '', now(), now() + interval '12 hours')",
+            user,
+        )
+        self.world.sql("update accounts.sessions set factor_at = now() where user_id = %s", user)
 
     def _start_daemons(self):
         for daemon in DAEMONS:
