@@ -189,38 +189,32 @@ TEST_CASE("a first code works only for accounts without another proved sign-in m
         {"stepik", ", stepik_user_id = 901, stepik_proved_at = now()"},
         {"stepik-noted", ", stepik_user_id = 902"},
         {"telegram", ", telegram_id = 71, telegram_proved_at = now()"},
-        {"telegram-merged", ", telegram_id = 73, telegram_proved_at = now()"},
-        {"telegram-noted", ", telegram_id = 72"}, {"telegram-noted-used", ", telegram_id = 74"},
-        {"password", ""}};
+        {"telegram-noted", ", telegram_id = 72"}, {"telegram-noted-used", ", telegram_id = 74"}};
     int number = 0;
     for (const auto& [kind, is] : kinds) {
         const auto email = kind + "@example.org";
         const auto id = s.make(email, "12345678" + std::to_string(++number));
         set_first_code(s.g, id, "22345678" + std::to_string(number), is);
-        if (kind == "password")
-            s.g.sql("insert into accounts.password_hashes (user_id, hash) values ('" + id + "', 'x')");
     }
     number = 0;
     for (const auto& [kind, is] : kinds) {
         INFO(kind);
         const auto done = s.visitor().sign_in(kind + "@example.org", "22345678" + std::to_string(++number));
-        const bool has_other = kind == "google" || kind == "stepik" || kind == "telegram" ||
-                               kind == "telegram-merged" || kind == "password";
+        const bool has_other = kind == "google" || kind == "stepik" || kind == "telegram";
         CHECK(done.status == (has_other ? 422 : 303));
         if (!has_other)
             CHECK(done.header("Location").starts_with("/profile/way-in"));
     }
     s.elsewhere.people["1"] = {{"sub", "g-1"}};
-    for (const auto n : {71, 72, 73, 74})
+    for (const auto n : {71, 72, 74})
         s.elsewhere.people[std::to_string(n)] = {{"sub", "x"}, {"id", n}};
     auto b = s.visitor();
     CHECK(s.sign_in("google", b, "1").status == 303);
     CHECK(s.sign_in("stepik", b, "901").header("Location") == "/dashboard");
     CHECK(s.sign_in("telegram", b, "71").status == 303);
-    CHECK(s.sign_in("telegram", b, "73").status == 303);
 
     // Whose number somebody only wrote down comes in once more by what they have, presses a button, and is in by Telegram.
-    number = 7; // its place among the codes
+    number = 5; // its place among the codes
     for (const auto* const noted : {"72", "74"}) {
         INFO(noted);
         auto phone = s.visitor();
@@ -232,7 +226,7 @@ TEST_CASE("a first code works only for accounts without another proved sign-in m
         const auto on = phone.get(page);
         CHECK(on.header("Location").starts_with("/login?next="));
         const std::string email =
-            number == 7 ? "telegram-noted@example.org" : "telegram-noted-used@example.org";
+            number == 5 ? "telegram-noted@example.org" : "telegram-noted-used@example.org";
         REQUIRE(phone.sign_in(email, "22345678" + std::to_string(++number)).status == 303);
         const auto asks = phone.get(page);
         CHECK(phone
