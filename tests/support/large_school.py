@@ -67,6 +67,7 @@ class LargeSchool:
         """Returns the "owner" or the "administrator" as a Visitor."""
         visitor = self.world.visitor({"owner": OWNER, "administrator": ADMINISTRATOR}[role])
         self._pass_second_factor(self.ids[role])
+        self.world.sql("update accounts.imports set user_id = %s", self.ids[role])  # Only its author sees an import.
         return visitor
 
     def _pass_second_factor(self, user):
