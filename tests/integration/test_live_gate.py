@@ -157,9 +157,9 @@ def watch_disturbed(school, show, edges):
         await asyncio.sleep(random.uniform(0, 4))
         return await viewer.watch(SECONDS + random.uniform(0, 4))
 
+    school.world._connection = None  # PostgreSQL will end it
     *watched, _ = together(*map(watch, viewers), asyncio.to_thread(disturb, school.world, SECONDS))
     statuses = sum((viewer.statuses for viewer in viewers[1:]), viewers[0].statuses)
-    school.world._connection = None  # PostgreSQL has ended it
     counted = dict(
         school.world.sql(
             "select user_id::text, sum(seconds) from stage.viewed_minutes where user_id = any(%s::uuid[]) group by 1",
