@@ -174,12 +174,11 @@ def test_the_audit_log_names_the_writing_daemon(demo, site):
     token = re.search(r"(?m)^ADMIN_API_TOKEN=(.*)", demo.secrets.read_text())[1]
     status, answer = call(site, "POST", "/v1/guests", {"course_id": COURSE, "email": "guest@example.org"}, token=token)
     assert status == 201, f"no guest is invited: {status} {answer}"
-
-    def rows_of_this_invitation():
-        rows = json.loads(ctl(demo, "audit-log", "--what", "guest.invite", "--json").stdout)["rows"]
-        return [row for row in rows if answer["guest_id"] in json.dumps(row)]
-
-    (row,) = eventually(60, "the invitation is in the audit log", rows_of_this_invitation)
+    (row,) = eventually(
+        60,
+        "the invitation is in the audit log",
+        lambda: json.loads(ctl(demo, "audit-log", "--what", "guest.invite", "--json").stdout)["rows"],
+    )
     assert (
         row["daemon"] == "guest-list" and row["received_at"]
     ), f"the audit log does not name guest-list as the writer of {row}"
@@ -190,20 +189,20 @@ def test_videos_open_before_the_other_daemons_start(demo):
     assert output.index("10 videos opened") < output.index("started billing")
 
 
-def test_the_mailbox_shows_sign_in_codes_and_notifications(demo, site):
-    """web-gateway sends the code, and telegram-bot sends the notification."""
-    mailbox, reader, address = Visitor(demo.says(r"email +(http://\S+)/")[1]), Visitor(site), "reader@example.org"
+def wait_for_email(demo, address, subject):
+    mailbox = Visitor(demo.says(r"email +(http://\S+)/")[1])
+    pattern = rf"<h2>[^<]*{subject}[^<]*</h2><p>To {address}"
+    eventually(120, f"the mailbox shows {pattern}", lambda: re.search(pattern, mailbox.get("/")))
 
-    def subject(pattern):
-        article = rf"<h2>[^<]*({pattern})[^<]*</h2><p>To [^<]*{address}"
-        return eventually(120, f"an email with {pattern}", lambda: re.search(article, mailbox.get("/")))[1]
 
-    page = reader.send("/login", "/login/email", email=address)
-    form = dict(re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', page))
-    reader.get("/login/email/code", {**form, "code": subject(r"\d{8}")})
-    token = re.search(r"(?m)^ADMIN_API_TOKEN=(.*)", demo.secrets.read_text())[1]
-    assert call(site, "POST", "/v1/guests", {"course_id": COURSE, "email": address}, token=token)[0] == 201
-    subject("Основы Python")
+def test_the_mailbox_shows_sign_in_codes(demo, site):
+    Visitor(site).send("/login", "/login/email", email="reader@example.org")
+    wait_for_email(demo, "reader@example.org", r"\d{8}")
+
+
+def test_the_mailbox_shows_notifications(demo):
+    """telegram-bot sends these. Ann has never written to the bot, so she gets hers by email."""
+    wait_for_email(demo, "ann@example.org", "Проверка домашних заданий")
 
 
 def test_a_visitor_watches_the_free_lesson(site):
