@@ -106,9 +106,9 @@ struct terminal
 };
 
 // web-gateway as systemd starts it: the administrator's login is not the daemon's.
-struct site
+struct running_site
 {
-    site()
+    running_site()
     {
         const std::string token = "a-token-of-this-test";
         testkit::process_options o;
@@ -254,7 +254,7 @@ TEST_CASE("keep-queues puts back what somebody has deleted")
 
 TEST_CASE("the first admin is made once, and gets a link to come in by")
 {
-    site s;
+    running_site s;
     auto& t = s.t;
     auto& database = s.database;
     const auto& settings = s.settings;
@@ -337,7 +337,7 @@ TEST_CASE("the first admin is made once, and gets a link to come in by")
 
 TEST_CASE("who moves over from the older system twice has nobody and nothing twice")
 {
-    site s;
+    running_site s;
     REQUIRE(s.t.ctl({"admin", "--email", "olga@example.org"}, {}, s.settings).code == 0);
     s.database.sql(R"(
         insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_box)
