@@ -61,7 +61,7 @@ struct talking : playing
     std::int64_t next = 0;
 };
 
-using texts = std::vector<std::string>;
+using strings = std::vector<std::string>;
 
 json buttons(const json& one)
 {
@@ -86,12 +86,12 @@ TEST_CASE("a bot hears what people write until it confirms it")
     CHECK(message["chat"] == json{{"id", ann}, {"first_name", "Ann"}, {"type", "private"}});
     CHECK(message["date"] == 1767323045 + 2);
 
-    CHECK(p.texts(0, {{"limit", 0}}) == texts{"one"});         // at least 1
-    CHECK(p.texts(p.next + 1) == texts{"two", "three"});       // "one" is confirmed …
-    CHECK(p.texts(0) == texts{"two", "three"});                // … for good
-    CHECK(p.texts(p.next + 100'000) == texts{"two", "three"}); // far off: nothing is lost
-    CHECK(p.texts(-1) == texts{"three"});                      // only the newest is kept
-    CHECK(p.texts(0) == texts{"three"});
+    CHECK(p.texts(0, {{"limit", 0}}) == strings{"one"});         // at least 1
+    CHECK(p.texts(p.next + 1) == strings{"two", "three"});       // "one" is confirmed …
+    CHECK(p.texts(0) == strings{"two", "three"});                // … for good
+    CHECK(p.texts(p.next + 100'000) == strings{"two", "three"}); // far off: nothing is lost
+    CHECK(p.texts(-1) == strings{"three"});                      // only the newest is kept
+    CHECK(p.texts(0) == strings{"three"});
 
     // Confirmed even where the answer is lost.
     p.control("POST", "faults",
@@ -186,7 +186,7 @@ TEST_CASE("updates expire: a pressed button after 150 seconds, a message after a
     p.clock.advance(148s);
     CHECK(p.updates().value["result"].size() == 2);
     p.clock.advance(2s);
-    CHECK(p.texts(0) == texts{"hello"});
+    CHECK(p.texts(0) == strings{"hello"});
     p.clock.advance(24h);
     CHECK(p.texts(0).empty());
 }
@@ -304,10 +304,10 @@ TEST_CASE("messages are edited and deleted, and the ledger knows when")
     CHECK(p.complaint("editMessageText", edit) == "Bad Request: message to edit not found");
 
     const auto ledger = p.control("GET", "telegram/ledger?chat=" + std::to_string(ann)).value;
-    texts deeds;
+    strings deeds;
     for (const auto& e : ledger["entries"])
         deeds.push_back(e["deed"].get<std::string>() + " " + e["text"].get<std::string>());
-    CHECK(deeds == texts{"sent one", "edited two", "edited two", "deleted "});
+    CHECK(deeds == strings{"sent one", "edited two", "edited two", "deleted "});
     CHECK(ledger["most"]["to_chat_in_a_second"] == 3);
 }
 
@@ -406,7 +406,7 @@ TEST_CASE("in a group a bot hears what is meant for it; a group may move")
     write("among ourselves", group);
     write("/help@another_bot", group);
     write("/help", group);
-    CHECK(p.texts(p.next + 2) == texts{"/help"});
+    CHECK(p.texts(p.next + 2) == strings{"/help"});
     const json app{{"text", "A"}, {"web_app", {{"url", "https://x.org"}}}};
     CHECK(p.complaint("sendMessage", {{"chat_id", group}, {"text", "x"}, {"reply_markup", buttons(app)}}) ==
           "Bad Request: BUTTON_TYPE_INVALID");
@@ -461,7 +461,7 @@ TEST_CASE("a phone shows keyboards, commands and the menu, and hears of changes 
                {{"users", {others[0] + world::telegram_offset, others[1] + world::telegram_offset}},
                    {"text", "x"}})
               .value["sent"] == 2);
-    CHECK(p.texts(p.next + 2) == texts{"x", "x"});
+    CHECK(p.texts(p.next + 2) == strings{"x", "x"});
 
     const auto changes = phone()["changes"].get<std::string>();
     const auto began = std::chrono::steady_clock::now();

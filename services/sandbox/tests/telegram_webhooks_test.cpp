@@ -74,7 +74,7 @@ struct hooked : playing
         loop.get_executor(), {}, {{"POST", "/hook", [this](http::request& r) { return hear_update(r); }}}};
 };
 
-using texts = std::vector<std::string>;
+using strings = std::vector<std::string>;
 
 } // namespace
 
@@ -83,9 +83,9 @@ TEST_CASE("a webhook gets what was waiting and what comes, with its secret, once
     hooked p;
     p.say(ann, "before");
     CHECK(p.set({{"secret_token", "s-1"}}).value["description"] == "Webhook was set");
-    CHECK(p.hear(1) == texts{"before"});
+    CHECK(p.hear(1) == strings{"before"});
     p.say(ann, "after");
-    CHECK(p.hear(2) == texts{"before", "after"});
+    CHECK(p.hear(2) == strings{"before", "after"});
     CHECK(p.secret == "s-1");
     CHECK(p.info()["pending_update_count"] == 0);
     CHECK(p.set({{"secret_token", "s-1"}}).value["description"] == "Webhook is already set");
@@ -135,7 +135,7 @@ TEST_CASE("a webhook that says nothing for a minute hears the update again")
     p.silent = 1;
     p.set();
     p.say(ann, "hello?");
-    CHECK(p.hear(2) == texts{"hello?", "hello?"});
+    CHECK(p.hear(2) == strings{"hello?", "hello?"});
 }
 
 TEST_CASE("a webhook that is gone for 23 hours is given up")

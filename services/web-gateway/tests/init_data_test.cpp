@@ -33,7 +33,7 @@ base::time_point at(const char* text)
 const base::time_point then = at("2026-01-02T12:00:30Z");
 
 // What is wrong with it, or "fine".
-std::string fault(
+std::string outcome_of(
     const std::string& text, base::time_point now = then, const std::vector<base::secret>& bots = {bot})
 {
     try {
@@ -80,8 +80,8 @@ TEST_CASE("what Telegram signs is taken, and says who, when and whereto")
     CHECK(got.user.starts_with(R"({"id":424242,"first_name":"Анна & Co","last_name":"O'Hara")"));
     CHECK(got.start_param == "lesson_501");
     CHECK(got.hash == "7b3c08a15a5ebc6a02eba2a3069cb7c8ef7ca114dd945d3ccc4b611b249137d3");
-    CHECK(fault(launched, then, {base::secret("1:other"), bot}) == "fine"); // of several bots
-    CHECK(fault(signed_by_bot({"auth_date=1767355200", R"(user={"id":1})"})) == "fine");
+    CHECK(outcome_of(launched, then, {base::secret("1:other"), bot}) == "fine"); // of several bots
+    CHECK(outcome_of(signed_by_bot({"auth_date=1767355200", R"(user={"id":1})"})) == "fine");
     CHECK(checked_init_data(signed_by_bot({"auth_date=1767355200", R"(user={"id":1})"}), {bot}, then)
               .start_param.empty());
 }
@@ -94,59 +94,60 @@ TEST_CASE("whatever is changed in it breaks the signature")
         INFO(field);
         auto flipped = launched;
         flipped[end - 2] = flipped[end - 2] == '7' ? '6' : '7'; // of a value
-        CHECK(fault(flipped) != "fine");
+        CHECK(outcome_of(flipped) != "fine");
         auto renamed = launched;
         renamed[from] = renamed[from] == 'x' ? 'y' : 'x';
-        CHECK(fault(renamed) == not_signed);
+        CHECK(outcome_of(renamed) == not_signed);
         auto without = launched;
         without.erase(from, end - from + (end < launched.size() ? 1 : 0));
         if (without.ends_with('&'))
             without.pop_back();
-        CHECK(fault(without) == not_signed); // `signature` too: all but the hash are signed
+        CHECK(outcome_of(without) == not_signed); // `signature` too: all but the hash are signed
         from = end + 1;
     }
-    CHECK(fault("more=1&" + launched) == not_signed);
-    CHECK(fault(launched, then, {base::secret("7654321:AAtest-token-of-somebody")}) == not_signed);
-    CHECK(fault(launched, then, {}) == not_signed);
-    CHECK(fault("") == not_signed);
+    CHECK(outcome_of("more=1&" + launched) == not_signed);
+    CHECK(outcome_of(launched, then, {base::secret("7654321:AAtest-token-of-somebody")}) == not_signed);
+    CHECK(outcome_of(launched, then, {}) == not_signed);
+    CHECK(outcome_of("") == not_signed);
     // The login widget's signature, by the same token, is another one.
-    CHECK(fault("auth_date=1767355200&id=424242&hash=" +
-                base::to_hex(base::hmac_sha256(
-                    base::sha256(bot.expose()), "auth_date=1767355200\nid=424242"))) == not_signed);
+    CHECK(outcome_of("auth_date=1767355200&id=424242&hash=" +
+                     base::to_hex(base::hmac_sha256(
+                         base::sha256(bot.expose()), "auth_date=1767355200\nid=424242"))) == not_signed);
 }
 
 TEST_CASE("a launch is good for an hour, and has a date and a user")
 {
-    CHECK(fault(launched, at("2026-01-02T13:00:00Z")) == "fine");
+    CHECK(outcome_of(launched, at("2026-01-02T13:00:00Z")) == "fine");
     CHECK(checked_init_data(launched, {bot}, at("2026-01-02T13:00:01Z")).is_old);
-    CHECK(fault(launched, at("2026-01-02T11:59:00Z")) == "fine"); // clocks differ
-    CHECK(fault(launched, at("2026-01-02T11:58:59Z")) == "it is of the future.");
-    CHECK(fault(signed_by_bot({R"(user={"id":1})"})) == "it has no date.");
+    CHECK(outcome_of(launched, at("2026-01-02T11:59:00Z")) == "fine"); // clocks differ
+    CHECK(outcome_of(launched, at("2026-01-02T11:58:59Z")) == "it is of the future.");
+    CHECK(outcome_of(signed_by_bot({R"(user={"id":1})"})) == "it has no date.");
     for (const auto* date : {"", "0", "-1767355200", "1767355200 ", "x", "99999999999999999999"})
-        CHECK(fault(signed_by_bot({std::string("auth_date=") + date, R"(user={"id":1})"})) ==
+        CHECK(outcome_of(signed_by_bot({std::string("auth_date=") + date, R"(user={"id":1})"})) ==
               "its date is none.");
-    CHECK(fault(signed_by_bot({"auth_date=1767355200"})) == "it does not say who opened the app.");
-    CHECK(fault(signed_by_bot({"auth_date=1767355200", "user="})) == "it does not say who opened the app.");
+    CHECK(outcome_of(signed_by_bot({"auth_date=1767355200"})) == "it does not say who opened the app.");
+    CHECK(outcome_of(signed_by_bot({"auth_date=1767355200", "user="})) ==
+          "it does not say who opened the app.");
 }
 
 TEST_CASE("what is not written as Telegram writes it is refused before its signature is looked at")
 {
-    CHECK(fault(launched + "&auth_date=1767355200") == "a field is there twice.");
-    CHECK(fault(launched + "&hash=7b3c") == "a field is there twice.");
-    CHECK(fault(launched + "&") == "fine"); // nothing follows
-    CHECK(fault(launched + "&&a=1") == "a field has no name.");
-    CHECK(fault(launched + "&=1") == "a field has no name.");
-    CHECK(fault(launched + "&novalue") == "a field has no name.");
-    CHECK(fault(launched + "&a=%0g") == "an escape is cut or no escape.");
-    CHECK(fault(launched + "&a=%ff") == "a field is not UTF-8 text.");
-    CHECK(fault(launched + "&a=%00") == "a field is not UTF-8 text.");
-    CHECK(fault(launched + "&" + std::string(init_data::most_bytes, 'a') + "=1") == "it is too long.");
+    CHECK(outcome_of(launched + "&auth_date=1767355200") == "a field is there twice.");
+    CHECK(outcome_of(launched + "&hash=7b3c") == "a field is there twice.");
+    CHECK(outcome_of(launched + "&") == "fine"); // nothing follows
+    CHECK(outcome_of(launched + "&&a=1") == "a field has no name.");
+    CHECK(outcome_of(launched + "&=1") == "a field has no name.");
+    CHECK(outcome_of(launched + "&novalue") == "a field has no name.");
+    CHECK(outcome_of(launched + "&a=%0g") == "an escape is cut or no escape.");
+    CHECK(outcome_of(launched + "&a=%ff") == "a field is not UTF-8 text.");
+    CHECK(outcome_of(launched + "&a=%00") == "a field is not UTF-8 text.");
+    CHECK(outcome_of(launched + "&" + std::string(init_data::most_bytes, 'a') + "=1") == "it is too long.");
     std::string many = launched;
     for (int i = 0; i < 40; ++i)
         many += "&f" + std::to_string(i) + "=1";
-    CHECK(fault(many) == "it has too many fields.");
+    CHECK(outcome_of(many) == "it has too many fields.");
     // Two fields in one: the same lines, so the same signature.
     const auto two = signed_by_bot({"auth_date=1767355200", R"(user={"id":1})", "zone=5"});
     const auto one = with(two, "zone=5&", "");
-    CHECK(fault(with(one, "%7D", "%7D%0Azone%3D5")) == "a field has control characters in it.");
+    CHECK(outcome_of(with(one, "%7D", "%7D%0Azone%3D5")) == "a field has control characters in it.");
 }
