@@ -20,7 +20,7 @@ from support.phone import Phone
 from support.site_data import FIRST
 from support.world import COURSE, ROOT, World, eventually
 
-pytestmark = [pytest.mark.long("large-school"), pytest.mark.exclusive]
+pytestmark = [pytest.mark.long("large-school"), pytest.mark.optimised]
 
 STUDENTS = 100_000
 MAX_STATEMENT_MS = 2000
