@@ -35,12 +35,12 @@ std::int64_t load(db::session& owner, const std::string& dump, const base::keyri
     return ctl::load_dump(owner, keys, order);
 }
 
-// Before the last migration of each schema.
+// Before the last migration of each schema, except for accounts, on whose last one catalog builds.
 std::vector<db::migration> earlier()
 {
     auto out = slices::migrations();
     for (std::size_t i = out.size(); i-- > 0;)
-        if (i + 1 == out.size() || out[i + 1].schema != out[i].schema)
+        if (out[i].schema != "accounts" && (i + 1 == out.size() || out[i + 1].schema != out[i].schema))
             out[i].sql.clear();
     std::erase_if(out, [](const auto& m) { return m.sql.empty(); });
     return out;
