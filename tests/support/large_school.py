@@ -79,10 +79,14 @@ class LargeSchool:
         self.world.sql("update accounts.sessions set factor_at = now() where user_id = %s", user)
 
     def _start_daemons(self):
+        """One by one: if all ran their first jobs at once, a statement's time would be mostly its wait for a core."""
+        busy = (
+            "select 1 from pg_stat_activity where datname = current_database() and state = 'active'"
+            " and backend_type = 'client backend' and pid <> pg_backend_pid()"
+        )
         for daemon in DAEMONS:
-            self.world.start(daemon, ready=False, APP_URL=self.world.gateway_url, **self._settings.get(daemon, {}))
-        for daemon in DAEMONS:
-            self.world.wait_ready(daemon)
+            self.world.start(daemon, APP_URL=self.world.gateway_url, **self._settings.get(daemon, {}))
+            eventually(120, f"the first jobs of {daemon} have ended", lambda: not self.world.sql(busy))
 
     def _value(self, query, *params):
         return self.world.sql(query, *params)[0][0]
