@@ -168,7 +168,7 @@ faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_mem
     std::vector<base::uuid> order;
     for (const auto& e : others)
         order.push_back(e.entry_id);
-    order.insert(order.begin() + out.position - 1, entry_id);
+    order.insert(order.begin() + (out.position - 1), entry_id);
     tx.exec(update_faq_entry, entry_id, out.question, out.answer);
     tx.exec(update_faq_order, order);
     audit_faq(tx, by, "faq.change", out);
