@@ -77,6 +77,11 @@ constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
     insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, course_id, is_stranger, outcome)
     select $1::uuid, $2::int + nth, chat_id, user_id, course_id, is_stranger, nullif(outcome, '') from given)"};
 
+constexpr db::statement begin_sending{"telegram.begin_sending", R"(
+    update telegram.broadcasts set state = case state when 'stopping' then state else 'sending' end, recipients = $2,
+      declined = $3::int, limited = $4::int, queued = $3::int + $4::int, settled = $3::int + $4::int
+    where broadcast_id = $1)"};
+
 // A reader has one token for all letters of a course, so the link of an old letter keeps working.
 constexpr db::statement update_routes{"telegram.route_recipients", R"(
     with found as materialized (
@@ -190,26 +195,24 @@ std::optional<known_reader> find_reader(db::transaction& tx, const base::uuid& u
     return db::read_first<known_reader>(tx.exec(select_reader, user_id, courses, writer, sees_all));
 }
 
-void fix_recipients(db::transaction& tx, broadcast& b, const means& by)
+void fix_recipients(db::transaction& tx, const broadcast& b, const means& by)
 {
     tx.exec(lock_addressees);
     const auto rows = with_addressees(tx, select_recipients, b, by);
-    b.recipients = static_cast<int>(rows.size());
-    b.declined = b.limited = 0;
-    for (int first = 0; first < b.recipients; first += recipients_per_insert) {
-        const int end = std::min(b.recipients, first + recipients_per_insert);
+    const int recipients = static_cast<int>(rows.size());
+    int declined = 0, limited = 0;
+    for (int first = 0; first < recipients; first += recipients_per_insert) {
+        const int end = std::min(recipients, first + recipients_per_insert);
         const auto outcomes = column_between<std::string>(rows, "outcome", first, end);
         tx.exec(insert_recipients, b.id, first, column_between<base::uuid>(rows, "user_id", first, end),
             column_between<std::int64_t>(rows, "course_id", first, end),
             column_between<std::int64_t>(rows, "chat_id", first, end),
             column_between<bool>(rows, "is_stranger", first, end), outcomes,
             column_between<std::string>(rows, "occasion", first, end));
-        b.declined += static_cast<int>(std::ranges::count(outcomes, "declined"));
-        b.limited += static_cast<int>(std::ranges::count(outcomes, "limited"));
+        declined += static_cast<int>(std::ranges::count(outcomes, "declined"));
+        limited += static_cast<int>(std::ranges::count(outcomes, "limited"));
     }
-    b.queued = b.all_settled = b.declined + b.limited;
-    b.state = "sending";
-    keep_broadcast(tx, b);
+    tx.exec(begin_sending, b.id, recipients, declined, limited);
 }
 
 std::vector<recipient> route_recipients(db::transaction& tx, broadcast& b,

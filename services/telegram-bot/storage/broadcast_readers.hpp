@@ -79,8 +79,8 @@ std::optional<known_reader> find_reader(db::transaction& tx, const base::uuid& u
 
 // Freezes the audience of an accepted broadcast as its recipients, and sets it to "sending". People who get no letter
 // come first and have their outcome at once; an automatic letter does not list them. Takes seconds for 50,000, so it
-// does not run in a turn.
-void fix_recipients(db::transaction& tx, broadcast& b, const means& by);
+// does not run in a turn. A broadcast that was stopped meanwhile stays "stopping".
+void fix_recipients(db::transaction& tx, const broadcast& b, const means& by);
 
 // Chooses the way for the recipients at `places`, and returns those that have one. The others are settled as `outcome`
 // ("declined" or "gone"), and counted in `b`. The caller must queue the letters in the same transaction: messages

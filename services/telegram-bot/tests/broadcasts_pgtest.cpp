@@ -177,6 +177,35 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
     });
 }
 
+TEST_CASE("a broadcast can be stopped while its recipients are being chosen")
+{
+    staff_world w;
+    w.add_staff(author, "author", 5);
+    w.add_students(1000, 1010);
+    w.play([&]() -> async::task<void> {
+        const auto ask = co_await write_to_everybody(w, "Oops");
+        w.sql("select pg_advisory_lock(hashtextextended('telegram.addressees', 0))");
+        broadcaster b(w.loop.get_executor(), *w.with);
+        co_await b.start();
+        const auto under_way = co_await w.press(author, staff_world::button_of(ask, "Send"));
+        const auto is_choosing = [&] {
+            return w.number("select count(*) from pg_stat_activity"
+                            " where datname = current_database() and wait_event = 'advisory'") == 1;
+        };
+        const bool has_begun = co_await testkit::eventually_async(30s, is_choosing);
+        CHECK(has_begun);
+        co_await w.press(author, staff_world::button_of(under_way, "Stop"));
+        CHECK(of_state(w, "stopping") == 1);
+        CHECK(is_choosing());
+        w.sql("select pg_advisory_unlock_all()");
+        const bool stopped =
+            co_await testkit::eventually_async(30s, [&] { return of_state(w, "stopped") == 1; });
+        CHECK(stopped);
+        co_await b.stop();
+        CHECK(w.number("select count(*) from telegram.messages where lane = 2") == 0);
+    });
+}
+
 TEST_CASE("only a course's author and admins write to its students")
 {
     staff_world w;

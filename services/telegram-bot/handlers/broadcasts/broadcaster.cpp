@@ -96,15 +96,17 @@ struct broadcaster::impl
         out.leads = db::still_leads(tx, as);
         if (!out.leads)
             return out;
+        // This takes seconds in a large school. The row is locked only afterwards, so that "Stop" does not wait.
+        const auto found = find_broadcast(tx, id);
+        if (found && found->state == "accepted")
+            fix_recipients(tx, *found, means_of(with, found->bot));
         auto b = take_up_broadcast(tx, id);
-        if (!b) {
+        if (!found || !b) {
             out.is_over = true;
             return out;
         }
-        const auto before = std::pair(b->state, b->settled());
+        const auto before = std::pair(found->state, found->settled());
         const auto by = means_of(with, b->bot);
-        if (b->state == "accepted")
-            fix_recipients(tx, *b, by);
         if (b->state == "stopping")
             withdraw_messages(tx, *b);
         const auto there = settle_broadcast(tx, *b);
