@@ -4,6 +4,7 @@
 #include "coursegate/log/log.hpp"
 
 #include <algorithm>
+#include <exception>
 
 namespace coursegate::boomstream_grant {
 
@@ -29,7 +30,6 @@ async::task<void> workers::make(call c)
 {
     const auto awaited = awaited_.insert(c.buyer_id);
     call_result r;
-    const auto way = c.way;
     access what = std::move(c.what);
     r.made = std::move(c);
     r.made.what = access{};
@@ -88,12 +88,32 @@ async::task<void> workers::make(call c)
     }
     if (rest)
         co_await budget_.pause(*rest);
-    budget_.finished(way);
     if (r.refused)
         log::debug("Boomstream did not take a call",
             {{"buyer_id", r.made.buyer_id}, {"kind", to_string(r.made.kind)},
                 {"outcome", to_string(r.refused->code)}, {"message", r.refused->message}});
-    co_await answers_.add(std::move(r));
+    co_await finish_call(std::move(r));
+}
+
+// Stores the result and returns the call's permit. A refused move keeps its permit until the refusal is stored,
+// because the permit would otherwise start the next move of a course whose moves have to stop.
+async::task<void> workers::finish_call(call_result r)
+{
+    const auto way = r.made.way;
+    const bool keeps_permit = r.made.moves_to_lock && r.refused;
+    if (!keeps_permit)
+        budget_.finished(way);
+    std::exception_ptr failure;
+    try {
+        co_await answers_.add(std::move(r));
+    }
+    catch (...) {
+        failure = std::current_exception();
+    }
+    if (keeps_permit)
+        budget_.finished(way);
+    if (failure)
+        std::rethrow_exception(failure);
 }
 
 async::task<void> workers::settle(std::vector<call_result> results)

@@ -99,6 +99,7 @@ private:
     // make_calls.cpp
     void start_calls(lane way, std::vector<call> calls);
     async::task<void> make(call c);
+    async::task<void> finish_call(call_result r);
     async::task<void> settle(std::vector<call_result> results);
     void after(const settling& s);
     std::chrono::milliseconds asked_for() const { return settings_.call_deadline + settings_.lands_within; }
