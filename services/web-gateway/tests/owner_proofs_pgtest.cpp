@@ -492,6 +492,9 @@ TEST_CASE("an owner can sign in whether the address is only noted, proved or clo
     s.g.sql("insert into accounts.audit_log (who, target, request_id, what, after)"
             R"( select 'user/' || id, 'user/' || id, 'x', 'session.start', '{"signed_in_by": "code"}')"
             " from accounts.users where email = 'shared@example.org'");
+    s.g.sql("insert into accounts.audit_log (who, target, request_id, what)"
+            " select 'user/' || id, 'user/' || id, 'x', 'identity.link'"
+            " from accounts.users where email in ('google@example.org', 'phone@example.org')");
     s.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (5, 905), (6, 905);"
             "insert into accounts.user_roles (user_id, role) values ('" +
             ids["role"] + "', 'support')");
