@@ -34,7 +34,7 @@ create table chats (
     -- When the chat's allowance is full again; so many seconds before that it is spent.
     paced_until timestamptz not null default 'epoch',
     closed_until timestamptz not null default 'epoch', -- Telegram said so (429), or a try failed; only ever moves later
-    gone_at timestamptz, -- blocked, deactivated, thrown out: nothing is sent until he writes
+    gone_at timestamptz, -- blocked, deactivated, thrown out: nothing is sent until the person writes
     moved_to bigint, -- a group that became a supergroup
     primary key (bot, chat_id)
 ) with (fillfactor = 70);
@@ -134,7 +134,7 @@ create table check_messages (
     chat_id bigint not null,
     message_id bigint, -- Telegram's, where a message that was there already waits
     user_id uuid not null,
-    lesson_id bigint, -- he asked because of this one
+    lesson_id bigint, -- the student asked because of this one
     primary key (bot, key, request_id)
 );
 create index check_messages_by_request on check_messages (request_id);

@@ -9,19 +9,19 @@ create table openings (
     is_backfill boolean not null, -- passed long ago: told with all others of its kind, or not at all
     confirmed_at timestamptz not null, -- the last of its grants
     known_at timestamptz not null default now(),
-    notice_id uuid, -- that tells him of it; null: not yet
+    notice_id uuid, -- that tells the student of it; null: not yet
     tried_telegram boolean not null default false, -- Telegram refused such a notice: it goes by mail
-    dropped text, -- why he is never told
+    dropped text, -- why the student is never told
     primary key (user_id, course_id, lesson_id)
 );
 create index openings_waiting on openings (user_id) where notice_id is null and dropped is null;
 create index openings_by_notice on openings (notice_id) where notice_id is not null;
 
--- Whom there may be something to tell. Whoever decides what he is told holds the row.
+-- Whom there may be something to tell. The transaction that decides what to send locks the row.
 create table listeners (
     user_id uuid primary key,
     is_urgent boolean not null, -- something opened just now; backfill waits behind such
-    due_at timestamptz, -- look at him then; null: nothing waits
+    due_at timestamptz, -- check the person then; null: nothing waits
     told_at timestamptz -- the last notice: what opens within a minute of it is gathered
 ) with (fillfactor = 70);
 create index listeners_due on listeners (is_urgent desc, due_at) where due_at is not null;
@@ -46,7 +46,7 @@ create table notices (
     is_urgent boolean not null default false, -- whatever the person wants to hear
     until timestamptz, -- later it is not sent
     constraint notices_channel_known check (channel in ('telegram', 'email')),
-    -- unsure: a letter's repeated try ended like the first, and nobody knows whether he was told
+    -- unsure: a letter's repeated try ended like the first, and nobody knows whether it arrived
     constraint notices_state_known check (state in ('waiting', 'sending', 'told', 'failed', 'unsure')),
     constraint notices_told_at check ((told_at is not null) = (state = 'told'))
 );

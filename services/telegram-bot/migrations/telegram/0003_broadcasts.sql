@@ -12,9 +12,9 @@ create table broadcasts (
     bot text not null,
     course_id bigint not null,
     audience text not null, -- 'everybody', 'quiet_7', 'passed_<lesson>', …
-    body text not null, -- plain, as he wrote it
+    body text not null, -- plain, as the author wrote it
     written_by uuid not null,
-    chat_id bigint not null, -- his, where its progress is told …
+    chat_id bigint not null, -- the author's, where its progress is told …
     message_id bigint not null default 0, -- … in this message
     state text not null default 'draft',
     recipients integer not null default 0,
@@ -29,7 +29,7 @@ create table broadcasts (
     started_at timestamptz,
     finished_at timestamptz,
     told_at timestamptz not null default '-infinity',
-    told integer not null default 0, -- how often: numbers the changes of his message
+    told integer not null default 0, -- how often: numbers the changes of that message
     courses bigint[], -- null: course_id alone
     student uuid, -- the reader of the audience 'one'
     subject text not null default '',

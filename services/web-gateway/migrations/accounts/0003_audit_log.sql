@@ -12,10 +12,10 @@ create table audit_log (
     after jsonb,
     why text,
     request_id text not null,
-    -- From where a write came: the address of the person's browser or of his tool.
+    -- From where a write came: the address of the person's browser or tool.
     address text,
     -- The course that a row is about, out of its target ('course/5/rules', 'user/…/course/5/lesson/501'): an author
-    -- sees the rows of his courses.
+    -- sees the rows of their courses.
     course_id bigint
         generated always as (substring(target from '(?:^|/)course/([0-9]{1,18})(?:/|$)')::bigint) stored,
     api_key_id uuid, -- no reference: the row outlives the key
@@ -27,7 +27,7 @@ create table audit_log (
     received_at timestamptz
 );
 create index audit_log_by_target on audit_log (target, id);
--- What a person did, and what was done about him and his lessons ('user/<id>/course/…').
+-- What a person did, and what was done about them and their lessons ('user/<id>/course/…').
 create index audit_log_by_who on audit_log (who, id);
 create index audit_log_by_target_prefix on audit_log (target text_pattern_ops);
 create index audit_log_by_course on audit_log (course_id, id) where course_id is not null;

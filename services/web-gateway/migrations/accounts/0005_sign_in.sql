@@ -126,7 +126,7 @@ create index telegram_consents_by_age on telegram_consents (forget_at);
 create table email_links (
     token_hash bytea primary key, -- SHA-256
     user_id uuid not null references users on delete cascade,
-    email text not null, -- where the link was mailed to, and what he wants to have
+    email text not null, -- where the link was mailed to, and what the person wants to have
     expires_at timestamptz not null,
     constraint email_links_token_hash_size check (octet_length(token_hash) = 32)
 );
@@ -139,7 +139,7 @@ create table telegram_links (
     user_id uuid references users on delete cascade, -- whose account here …
     telegram_id bigint, -- … or whose at Telegram
     telegram_username text not null default '',
-    -- An author may let a student in who was never here; his invitation ends when the student comes by himself.
+    -- An author may let a student in who was never here; the invitation ends when the student comes unaided.
     only_newcomer boolean not null default false,
     expires_at timestamptz not null,
     handed_out_by text, -- the same, or the author whose lent session made it

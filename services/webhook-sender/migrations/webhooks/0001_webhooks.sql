@@ -39,7 +39,7 @@ create table deliveries (
     event_id uuid not null,
     type text not null,
     course_id bigint, -- nothing: a test
-    about text not null, -- the student: his events go one after another
+    about text not null, -- the student, whose events go one after another
     body text not null, -- as it is sent
     state text not null default 'waiting',
     due_at timestamptz, -- the next try; nothing: an earlier one of `about` waits, too
