@@ -22,7 +22,9 @@ namespace {
 constexpr std::int64_t lock_key = 0x63676d6967726174;
 
 constexpr statement take_turn{"db.migrations_lock", "select pg_advisory_xact_lock($1)"};
-constexpr statement find_table{"db.migrations_table", "select to_regclass($1) is not null as there"};
+// to_regclass() would use the session's cache, which misses a table that was created while we waited for the lock.
+constexpr statement find_table{"db.migrations_table",
+    "select exists (select from pg_tables where schemaname = $1 and tablename = 'schema_migrations') as there"};
 
 // Statements here contain a schema name, so they can't be constants.
 std::string quoted(const std::string& schema)
@@ -50,7 +52,7 @@ std::map<std::string, std::string> applied_hashes(transaction& tx, const std::ve
     std::map<std::string, std::string> out;
     for (const auto& schema : schemas) {
         const auto table = quoted(schema) + ".schema_migrations";
-        if (!get<bool>(tx.exec(find_table, table)[0], "there"))
+        if (!get<bool>(tx.exec(find_table, schema)[0], "there"))
             continue;
         const auto select = "select name, sha256 from " + table;
         for (const auto& row : tx.exec(statement{"db.migrations_applied", select, false}))
@@ -87,7 +89,7 @@ bool apply(transaction& tx, const migration& m, bool others_work)
     tx.exec_script("set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0");
     tx.exec(take_turn, lock_key);
 
-    if (!get<bool>(tx.exec(find_table, schema + ".schema_migrations")[0], "there"))
+    if (!get<bool>(tx.exec(find_table, m.schema)[0], "there"))
         tx.exec_script(fmt::format(R"(
     create schema if not exists {0};
     create table {0}.schema_migrations (
