@@ -217,7 +217,7 @@ bool is_of_another_run(const std::exception& e)
 // One idempotent transaction: a crash before its commit changes nothing.
 void apply_roles(db::session& owner, const std::vector<role_setting>& roles)
 {
-    constexpr int tries = 20;
+    constexpr int tries = 100; // each commit of another run can cost one
     base::backoff backoff({std::chrono::milliseconds(20), std::chrono::milliseconds(500)});
     for (int i = 1;; ++i) {
         try {
