@@ -4,12 +4,31 @@
 #   tests/*_pgtest.cpp  needs PostgreSQL        -> <name>_pgtest, CTest label pg
 #   tests/*_mqtest.cpp  needs RabbitMQ (and may use PostgreSQL) -> <name>_mqtest, CTest label mq
 
-# coursegate_test_program(TARGET LABEL) registers a Catch2 program with CTest as LABEL/TARGET.
+# coursegate_add_test(NAME LABEL COST COMMAND…). CTest starts the tests with the highest cost first.
+function(coursegate_add_test name label cost)
+  add_test(NAME ${label}/${name} COMMAND ${ARGN} --reporter compact WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set_tests_properties(${label}/${name} PROPERTIES LABELS ${label} COST ${cost} SKIP_RETURN_CODE 77 TIMEOUT 1800)
+endfunction()
+
+# coursegate_test_program(TARGET LABEL [SOURCE…]) registers a Catch2 program with CTest as LABEL/TARGET. One with many
+# sources would still run when all others have ended, so it is split into LABEL/TARGET-0, -1 and so on.
 function(coursegate_test_program target label)
   target_link_libraries(${target} PRIVATE coursegate_testkit)
   coursegate_use_precompiled(${target} tests)
-  add_test(NAME ${label}/${target} COMMAND ${target} --reporter compact WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(${label}/${target} PROPERTIES LABELS ${label} SKIP_RETURN_CODE 77 TIMEOUT 1800)
+  list(LENGTH ARGN size)
+  math(EXPR last_shard "${size} / 25")
+  if(last_shard EQUAL 0)
+    coursegate_add_test(${target} ${label} ${size} ${target})
+    return()
+  endif()
+  list(TRANSFORM ARGN REPLACE ".*/(.*)\\.cpp" "[#\\1]~[.]" OUTPUT_VARIABLE tags) # a file's cases, except hidden ones
+  math(EXPR shard_size "${size} / (${last_shard} + 1) + 1")
+  foreach(shard RANGE ${last_shard})
+    math(EXPR first "${shard} * ${shard_size}")
+    list(SUBLIST tags ${first} ${shard_size} filter)
+    list(JOIN filter , filter)
+    coursegate_add_test(${target}-${shard} ${label} ${size} ${target} --filenames-as-tags ${filter})
+  endforeach()
 endfunction()
 
 # coursegate_tests(NAME LIBRARY…) makes the test programs of the current folder.
@@ -23,9 +42,7 @@ function(coursegate_tests name)
       add_executable(${target} ${sources})
       target_link_libraries(${target} PRIVATE ${ARGN})
       coursegate_compile_in_batches(${target} ${sources})
-      coursegate_test_program(${target} ${label})
-      list(LENGTH sources size)
-      set_tests_properties(${label}/${target} PROPERTIES COST ${size}) # CTest starts the largest programs first
+      coursegate_test_program(${target} ${label} ${sources})
     endif()
   endforeach()
 endfunction()
