@@ -112,23 +112,31 @@ async function drawScene({ png, look, seed, mark }) {
   return seen.canvas.toDataURL('image/jpeg', 0.7).split(',')[1];
 }
 
-const printed = { side: 300, turn: 0.05, tilt: 0, blur: 0.6, noise: 4, moire: 0, dark: 25, light: 235 };
+// `poses` is the number of positions between which the holder's hand trembles. Codes are random, and the moiré makes about 3 %
+// of them unreadable in any one position, so a frozen picture would never be read.
+const printed = { side: 300, turn: 0.05, tilt: 0, blur: 0.6, noise: 4, moire: 0, dark: 25, light: 235, poses: 1 };
 export const looks = {
   printed,
-  blurred: { ...printed, turn: 0.2, blur: 3, noise: 10 },
-  photographed: { ...printed, side: 330, turn: 0.45, tilt: 0.16, blur: 1, noise: 22, moire: 0.25, dark: 55, light: 205 },
+  blurred: { ...printed, turn: 0.2, blur: 3, noise: 10, poses: 2 },
+  photographed: { ...printed, side: 330, turn: 0.45, tilt: 0.16, blur: 1, noise: 22, moire: 0.25, dark: 55, light: 205, poses: 6 },
 };
 
 // Writes a film that shows each of `scenes`, { png: a printed page's file, look }, for 1.2 s. The marks are black and white in turn.
-// Returns the frames as JPEG in base64.
+// Returns the first frame of each scene as JPEG in base64.
 export async function makeFilm(browser, file, scenes) {
   const page = await browser.newPage();
   await page.evaluate(jsQR);
   const frames = [];
   for (const [nth, { png, look }] of scenes.entries()) {
-    frames.push(await page.evaluate(drawScene, { png: await readFile(png, 'base64'), look, seed: nth + 1, mark: nth % 2 * 255 }));
+    const scene = { png: await readFile(png, 'base64'), mark: nth % 2 * 255 };
+    const poses = [];
+    for (let pose = 0; pose < look.poses; pose++) {
+      const moved = { ...look, turn: look.turn + 0.02 * pose, side: look.side + 2 * pose };
+      poses.push(await page.evaluate(drawScene, { ...scene, look: moved, seed: nth + 1 + 7 * pose }));
+    }
+    frames.push(Array.from({ length: 36 }, (_, frame) => poses[frame % poses.length]));
   }
   await page.close();
-  await writeFile(file, Buffer.concat(frames.flatMap((frame) => Array(36).fill(Buffer.from(frame, 'base64')))));
-  return frames;
+  await writeFile(file, Buffer.concat(frames.flat().map((frame) => Buffer.from(frame, 'base64'))));
+  return frames.map(([first]) => first);
 }
