@@ -1,7 +1,7 @@
 // The daemon's own settings from the environment, in addition to those common to all daemons.
 #pragma once
 
-#include "clients/boomstream_client.hpp"
+#include "clients/video_provider.hpp"
 #include "coursegate/runtime/environment.hpp"
 #include "handlers/workers.hpp"
 

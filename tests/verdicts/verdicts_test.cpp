@@ -1,14 +1,14 @@
 // A course and a student are changed step by step at random: passes, purchases, leaving and coming back, rules, whom the course is for,
-// videos, locks, structure, the course's and the student's end of access moved both ways.
+// videos, moves from a group to a single subscription, structure, the course's and the student's end of access moved both ways.
 // After each step boomstream-grant's decision, the student's page and the preview of a rule have to
 // agree on every lesson; and whenever Boomstream has caught up, it has open exactly what the page says is open.
 //
 // GET /v1/why answers with stage_of() of the verdict that judge() gives. each_lesson() calls the same two functions for the
-// pages, so told_open() stands for both. test_locks.py compares page, /v1/why and player over HTTP.
+// pages, so told_open() stands for both. playback_pgtest.cpp adds the database, faults and the sandbox's player.
 #include "boomstream_at_once.hpp"
 #include "coursegate/courses/view.hpp"
 #include "domain/catalog/gains.hpp"
-#include "domain/moscow_time.hpp"
+#include "domain/types.hpp"
 
 #include <catch2/catch.hpp>
 #include <rapidcheck.h>
@@ -39,9 +39,9 @@ std::string subscription_of_lesson(std::int64_t id)
     return "SUB" + std::to_string(id);
 }
 
-std::string lock_of_lesson(std::int64_t id)
+std::string single_of_lesson(std::int64_t id)
 {
-    return "LOCK" + std::to_string(id);
+    return "SINGLE" + std::to_string(id);
 }
 
 class school
@@ -130,7 +130,7 @@ public:
             break;
         case 22:
         case 23:
-            lock_video(id);
+            move_to_single(id);
             break;
         case 24: // it is the student's turn to move
             for (const auto& [subscription, until] : boomstream_.buyers)
@@ -158,7 +158,7 @@ public:
             return;
         lesson_ids open_there;
         for (std::int64_t id = 1; id <= lessons; ++id)
-            for (const auto& subscription : {subscription_of_lesson(id), lock_of_lesson(id)})
+            for (const auto& subscription : {subscription_of_lesson(id), single_of_lesson(id)})
                 if (const auto until = boomstream_.buyers.find(subscription);
                     until != boomstream_.buyers.end() && until->second > now_)
                     open_there.insert(id);
@@ -243,11 +243,12 @@ private:
         settings_.media[id].push_back(m);
     }
 
-    void lock_video(std::int64_t id)
+    void move_to_single(std::int64_t id)
     {
         for (auto& m : media_)
             if (m.lesson_id == id) {
-                m.lock_code = lock_of_lesson(id);
+                m.subscription_code = single_of_lesson(id);
+                settings_.types[*m.subscription_code] = boomstream_grant::subscription_type::single;
                 settings_.media[id] = {m};
             }
     }
@@ -354,6 +355,8 @@ private:
                     auto& g = there.grants.emplace_back();
                     g.subscription_code = held.subscription;
                     g.state = to_string(held.state);
+                    g.has_group_code = held.covers.opens(boomstream_grant::whole_group);
+                    g.videos = g.has_group_code ? held.covers.videos : held.covers.open_scopes;
                     g.is_lent = !held.entitled_by.empty();
                     g.has_lapsed = held.has_lapsed();
                 }

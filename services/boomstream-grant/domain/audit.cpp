@@ -1,6 +1,7 @@
 #include "domain/audit.hpp"
 
-#include "domain/moscow_time.hpp"
+#include "domain/own_addresses.hpp"
+#include "domain/types.hpp"
 
 #include "coursegate/base/words.hpp"
 
@@ -46,6 +47,8 @@ std::vector<finding> compare(const std::vector<our_buyer>& ours, const std::vect
     std::unordered_map<std::string, int> there;
     there.reserve(theirs.size());
     for (const auto& t : theirs) {
+        if (is_own_address(t.email))
+            continue;
         if (++there[t.hash.expose()] > 1) {
             finding f;
             f.kind = finding_kind::extra;

@@ -24,14 +24,6 @@ struct our_buyer
     std::optional<int> activations_most{}; // the highest value ever seen
 };
 
-struct listed_buyer
-{
-    base::secret hash;
-    std::string email;
-    std::optional<base::time_point> ends_at; // nullopt: never
-    std::optional<int> activations_left;     // Boomstream's `Recovery`; nullopt if the field is absent
-};
-
 enum class finding_kind
 {
     missing,   // our buyer is live, but Boomstream does not list it

@@ -13,9 +13,9 @@ namespace coursegate::boomstream_grant {
 //             → confirmed  the student is a buyer of the subscription already, no call needed
 //             → failed     the call of another grant in the subscription was refused, and waits for a person
 //             → revoked    a person closed the lesson before Boomstream was asked
-//   asked     → confirmed  the answer was read and checked, or the buyer was found in Boomstream's list
+//   asked     → confirmed  Boomstream has confirmed the last buyer that the grant needs
 //             → failed     Boomstream refused
-//             → wanted     the call never reached Boomstream, or its list shows that it had no effect
+//             → wanted     the call is to be repeated, or another video's call is still to be made
 //   failed    → wanted     it may be tried again: next_try_at has come, or a person changed what was wrong
 //             → asked      the same, with the call at once
 //             → confirmed  another lesson's grant made the student a buyer of the subscription
@@ -32,12 +32,5 @@ std::chrono::milliseconds wait_after_refusal(int failures, double spread);
 // The same for a call that never reached Boomstream (no connection, circuit open): 500 ms, doubling, at most
 // 30 s. Not an attempt: nobody refused anything.
 std::chrono::milliseconds wait_after_not_sent(int misses, double spread);
-
-// True when repeating the same call can't help before a person has changed something: Boomstream does not
-// know the subscription or the media we named. Such a grant has no next try.
-bool needs_a_person(std::string_view provider_message);
-
-// True when the refusal is about our key and not about the student: the whole course waits then.
-bool is_about_the_key(std::string_view provider_message);
 
 } // namespace coursegate::boomstream_grant

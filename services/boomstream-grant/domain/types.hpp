@@ -4,6 +4,9 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/boomstream/listed_buyer.hpp"
+#include "coursegate/boomstream/messages.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -11,6 +14,8 @@
 #include <string_view>
 
 namespace coursegate::boomstream_grant {
+
+using namespace boomstream; // its dates, messages and lists, and its client
 
 // wanted → asked → confirmed → revoked; asked → failed → wanted. See grants.hpp for all transitions.
 enum class grant_state
@@ -43,7 +48,7 @@ enum class cause
     backfill,
 };
 
-// A student at Boomstream: one row per (student, subscription) that is not gone.
+// A student at Boomstream: one row per (student, subscription, scope) that is not gone.
 enum class buyer_state
 {
     wanted,  // to be added

@@ -1,8 +1,8 @@
-// Resolves calls of unknown outcome from Boomstream's list. Also probes courses whose key failed or was not
-// used for a while: one read-only call shows whether the key works.
+// Repeats calls of unknown outcome, and verifies moves in Boomstream's list. Also probes courses whose key
+// failed or was not used for a while: one read-only call shows whether the key works.
 #include "handlers/workers.hpp"
 
-#include "clients/boomstream_answers.hpp"
+#include "coursegate/boomstream/boomstream_answers.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "storage/provider_health.hpp"
@@ -17,8 +17,10 @@ async::task<std::chrono::microseconds> workers::look_at_unclear()
 {
     auto body = [](db::transaction& tx) { return what_is_unclear(tx); };
     const auto what = co_await db_.read_once(body);
-    if (what.calls)
+    if (what.calls) {
+        co_await repeat_unknown_calls();
         co_await read_back_all();
+    }
     if (what.courses)
         co_await probe_all();
     if (what.buyers)
@@ -26,12 +28,25 @@ async::task<std::chrono::microseconds> workers::look_at_unclear()
     co_return settings_.poll;
 }
 
+async::task<void> workers::repeat_unknown_calls()
+{
+    const std::vector<base::uuid> awaited(awaited_.begin(), awaited_.end());
+    const auto repeated =
+        co_await db_.transact([&](db::transaction& tx) { return repeat_unknown(tx, keys_, awaited); });
+    if (repeated.count > 0)
+        log::info("calls of unknown outcome are repeated", {{"calls", repeated.count}});
+    metrics::get_counter(
+        "coursegate_calls_repeated_total", "Calls to Boomstream that were repeated after an unknown outcome")
+        .increment(repeated.count);
+    after(repeated.settled);
+}
+
 async::task<void> workers::read_back_all()
 {
-    auto body = [this](db::transaction& tx) { return find_unknown(tx, keys_); };
+    auto body = [this](db::transaction& tx) { return find_unverified(tx, keys_); };
     auto all = co_await db_.transact(body);
     for (auto& u : all)
-        if (reading_.emplace(u.subscription, u.way).second)
+        if (reading_.insert(u.subscription).second)
             calls_.spawn("read back", [this, u = std::move(u)] { return read_back_one(u); });
 }
 
@@ -58,17 +73,16 @@ async::task<void> workers::read_back_one(unclear_list u)
 {
     struct done_reading
     {
-        std::set<std::pair<std::string, lane>>& all;
-        std::pair<std::string, lane> list;
+        std::set<std::string>& all;
+        std::string list;
         ~done_reading() { all.erase(list); }
     };
-    const done_reading done_with_it{reading_, {u.subscription, u.way}};
+    const done_reading done_with_it{reading_, u.subscription};
 
-    auto permit = co_await permit_for(u.way);
+    auto permit = co_await permit_for(lane::backfill);
     if (!permit)
         co_return;
-    const std::vector<base::uuid> awaited(awaited_.begin(), awaited_.end());
-    auto take = [this, &u, &awaited](db::transaction& tx) { return take_unknown(tx, keys_, u, awaited); };
+    auto take = [this, &u](db::transaction& tx) { return take_unverified(tx, keys_, u); };
     const auto calls = co_await db_.transact(take);
     if (calls.empty())
         co_return;
@@ -76,8 +90,7 @@ async::task<void> workers::read_back_one(unclear_list u)
     auto listed = co_await provider_.list(std::move(key), u.subscription);
     permit.reset();
     if (!listed.has_value() && listed.error().code == outcome::rejected && listed.error().needs_person)
-        // Boomstream does not know the subscription, so its list is empty. The retried calls will be refused
-        // with that reason.
+        // Boomstream does not know the subscription, so its list is empty.
         listed = std::vector<listed_buyer>();
     if (!listed.has_value()) {
         const auto why = listed.error();
@@ -106,13 +119,10 @@ async::task<void> workers::read_back_one(unclear_list u)
         }
         all.push_back(std::move(r));
     }
-    auto body = [&all](db::transaction& tx) { return settle_unknown(tx, all); };
+    auto body = [&all](db::transaction& tx) { return settle_unverified(tx, all); };
     const auto done = co_await db_.transact(body);
-    log::info("unknown outcomes read back", {{"course_id", u.course_id}, {"subscription", u.subscription},
-                                                {"unknown", calls.size()}, {"present", present}});
-    metrics::get_counter(
-        "coursegate_calls_read_back_total", "Calls of unknown outcome that Boomstream's list resolved")
-        .increment(static_cast<double>(calls.size()));
+    log::info("moves read back", {{"course_id", u.course_id}, {"subscription", u.subscription},
+                                     {"moves", calls.size()}, {"present", present}});
     after(done);
 }
 

@@ -3,8 +3,7 @@
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/rows.hpp"
-#include "domain/moscow_time.hpp"
-#include "storage/locks.hpp"
+#include "domain/types.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -26,8 +25,24 @@ constexpr db::statement insert_media_since{"access.insert_media_since", R"(
     select $1, lesson_id, code from unnest($2::bigint[], $3::text[]) as t (lesson_id, code)
     order by lesson_id, code on conflict do nothing)"};
 
-std::shared_ptr<const course_settings> read_settings(
-    db::transaction& tx, const course_row& c, bool groups_serve_whole_course)
+constexpr db::statement select_types{"access.select_subscription_types", R"(
+    select subscription_code, coalesce(s.kind, '') as kind, coalesce(a.shares_address, false) as shares_address
+    from catalog.v_subscriptions s left join address_trials a using (course_id, subscription_code) where course_id = $1)"};
+
+void read_subscriptions(db::transaction& tx, course_settings& course)
+{
+    for (const auto& row : tx.exec(select_types, course.id)) {
+        const auto code = get<std::string>(row, "subscription_code");
+        const auto kind = get<std::string>(row, "kind");
+        course.types[code] = kind == "single"  ? subscription_type::single
+                             : kind == "group" ? subscription_type::group
+                                               : subscription_type::unknown;
+        if (get<bool>(row, "shares_address"))
+            course.sharing_addresses.insert(code);
+    }
+}
+
+std::shared_ptr<const course_settings> read_settings(db::transaction& tx, const course_row& c)
 {
     auto out = std::make_shared<course_settings>();
     out->id = c.course_id;
@@ -37,9 +52,8 @@ std::shared_ptr<const course_settings> read_settings(
     if (c.ends_at != never_ends())
         out->access_until = c.ends_at;
     out->reserved = c.reserved;
-    out->groups_serve_whole_course = groups_serve_whole_course;
-    out->awaiting_locks = videos_awaiting_locks(tx, c.course_id);
     const auto media = courses::media_of(tx, c.course_id);
+    read_subscriptions(tx, *out); // after the videos, so that a subscription that they name has its row
     out->terms = terms_of(courses::structure_of(tx, c.course_id), courses::rules_of(tx, c.course_id), media);
     for (const auto& part : media)
         out->media[part.lesson_id].push_back(part);
@@ -127,7 +141,7 @@ settings_read settings_cache::get(
                 continue;
             }
         }
-        auto what = read_settings(tx, c, groups_serve_whole_course_);
+        auto what = read_settings(tx, c);
         out.all.emplace(c.course_id, what);
         out.fresh.push_back({std::move(what), c.version, now});
     }

@@ -1,7 +1,7 @@
 #include "storage/foreign_buyers.hpp"
 
 #include "coursegate/db/transaction.hpp"
-#include "domain/moscow_time.hpp"
+#include "domain/types.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/project_codes.hpp"
@@ -50,7 +50,11 @@ constexpr db::statement select_one{"access.select_foreign_buyer", R"(
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
         and b.state = 'live') as has_own,
       exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
-        and b.state in ('wanted', 'asked')) as has_coming
+        and b.state in ('wanted', 'asked')) as has_coming,
+      array(select m.boom_media from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
+        join catalog.v_subscriptions s using (course_id) where course_id = $2 and s.kind = 'single'
+          and s.subscription_code = f.subscription_code
+          and s.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as single_videos
     from foreign_buyers f where f.foreign_id = $1 and f.course_id = $2 for update)"};
 
 // The foreign buyer may be the student's own buyer, which we lost track of for a while.
@@ -70,8 +74,8 @@ constexpr db::statement select_lessons{"access.select_lessons_of_subscription", 
 // No student has code version 0, so the planner sees that the student needs a code of their own.
 constexpr db::statement insert_taken{"access.insert_taken_buyer", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version,
-        hash_box, hash_hmac, ends_at, end_date, due_at, activations_left, activations_most)
-    values ($1, $2, $3, $4, $5, $6, 'backfill', 0, $7, $8, $9, $10, case when $6 = 'closing' then now() end, $11, $11))"};
+        hash_box, hash_hmac, ends_at, end_date, due_at, activations_left, activations_most, scope)
+    values ($1, $2, $3, $4, $5, $6, 'backfill', 0, $7, $8, $9, $10, case when $6 = 'closing' then now() end, $11, $11, $12))"};
 
 base::box_owner owner_of(const std::string& foreign_id)
 {
@@ -144,6 +148,12 @@ std::string take_over(
     }
     if (lessons.empty())
         return "No lesson of the course uses this subscription.";
+    // Boomstream's list does not name a buyer's video. Where it may be one of several, no grant uses the buyer, and
+    // the planner deletes it.
+    const auto videos = get<std::vector<std::string>>(found[0], "single_videos");
+    const std::string scope = videos.size() == 1 ? videos.front() : whole_group;
+    if (t.keep && !videos.empty() && lessons.size() > 1)
+        return "Boomstream does not say which video this buyer has. Open that lesson manually, then let the rules decide.";
 
     const auto hmac = hmac_of_code(keys, *hash);
     const bool is_own =
@@ -156,7 +166,7 @@ std::string take_over(
         const auto until = get_optional<base::time_point>(found[0], "ends_at").value_or(never_ends());
         tx.exec(insert_taken, buyer_id, t.user_id, course.course_id, subscription, media,
             has_own ? "closing" : "live", db::bytes(seal_hash(keys, buyer_id, *hash)), db::bytes(hmac),
-            course.ends_at, until, get_optional<int>(found[0], "activations_left"));
+            course.ends_at, until, get_optional<int>(found[0], "activations_left"), scope);
     }
     tx.exec(forget, std::vector<base::uuid>{t.foreign_id});
 

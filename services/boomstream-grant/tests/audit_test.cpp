@@ -1,6 +1,6 @@
 #include "domain/audit.hpp"
 
-#include "domain/moscow_time.hpp"
+#include "domain/types.hpp"
 
 #include <catch2/catch.hpp>
 

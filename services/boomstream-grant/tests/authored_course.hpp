@@ -1,7 +1,7 @@
 // A course as Stepik and its author describe it, for tests that change it as they go.
 #pragma once
 
-#include "domain/moscow_time.hpp"
+#include "domain/types.hpp"
 #include "domain/wishes.hpp"
 
 #include <string>

@@ -1,5 +1,5 @@
 // The end of a course's access and who is in it change all the time: Boomstream follows, and has what the pages say.
-#include "domain/moscow_time.hpp"
+#include "domain/types.hpp"
 #include "world.hpp"
 
 #include "coursegate/courses/view.hpp"

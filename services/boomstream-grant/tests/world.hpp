@@ -3,7 +3,7 @@
 // slices that own them, as those slices would; events are given to the daemon's own handlers.
 #pragma once
 
-#include "clients/boomstream_client.hpp"
+#include "clients/video_provider.hpp"
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/transaction.hpp"
@@ -12,12 +12,14 @@
 #include "coursegate/events/audit_requested.hpp"
 #include "coursegate/events/boom_code_rotated.hpp"
 #include "coursegate/events/course_connected.hpp"
+#include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/grant_requested.hpp"
 #include "coursegate/events/grant_revoke_requested.hpp"
 #include "coursegate/events/lesson_media_changed.hpp"
 #include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/events/student_enrolled.hpp"
 #include "coursegate/events/undo_requested.hpp"
+#include "coursegate/slices/entitlements.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
 #include "handlers/on_events.hpp"
@@ -130,7 +132,7 @@ public:
     async::task<void> add_instance()
     {
         daemons.push_back(std::make_unique<instance>(
-            loop.get_executor(), *this, keys, stub.url(), settings, circuit_after));
+            loop.get_executor(), *this, keys, boomstream_url.value_or(stub.url()), settings, circuit_after));
         co_await daemons.back()->start();
     }
 
@@ -259,6 +261,15 @@ public:
         return e;
     }
 
+    void add_shop()
+    {
+        sql(R"(
+    create schema shop;
+    create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
+      since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean))");
+        slices::join_entitlements(owner(), {{"shop", "shop.v_entitlements"}});
+    }
+
     // --- Events ---
 
     template <events::event E>
@@ -305,6 +316,27 @@ public:
         write_pass(stepik_id, lesson);
         auto e = pass_event(stepik_id, lesson);
         co_await deliver(e, "boomstream-grant.passes", to);
+    }
+
+    // The student buys the whole course in the shop, or gets a refund.
+    async::task<void> set_purchase(const base::uuid& user, bool has_bought)
+    {
+        const auto id = "'" + base::to_string(user) + "'";
+        sql(has_bought ? "insert into shop.v_entitlements (user_id, course_id, source) values (" + id +
+                             ", 247644, '7')"
+                       : "delete from shop.v_entitlements where user_id = " + id);
+        events::entitlement_changed e;
+        e.user_id = user;
+        e.course_id = course_id;
+        return deliver(e);
+    }
+
+    async::task<void> change_media()
+    {
+        events::lesson_media_changed e;
+        e.course_id = course_id;
+        e.lesson_ids = {11};
+        return deliver(e);
     }
 
     async::task<base::uuid> order(const base::uuid& user, std::int64_t lesson, bool is_grant)
@@ -408,13 +440,12 @@ public:
         sql("update access.buyers set asked_until = now() where asked_until is not null;"
             "update access.subscription_lists set next_at = now()");
     }
-    // An addbuyer is unknown, and an early look has not found it.
-    async::task<void> not_found_early()
+    // A call has ended without a trusted outcome, and waits for nothing_is_under_way().
+    async::task<void> until_unknown()
     {
-        co_await until("an early list without it", [this] {
-            return stub.calls["listbuyers"] == 1 &&
-                   number("select count(*) from access.buyers where state = 'asked' and read_from is null") ==
-                       1;
+        co_await until("an unknown outcome", [this] {
+            return number("select count(*) from access.buyers"
+                          " where asked_until is not null and reason is not null and read_from is null") == 1;
         });
     }
 
@@ -430,6 +461,7 @@ public:
     boost::asio::io_context loop;
     base::keyring keys;
     stub_boomstream stub;
+    std::optional<std::string> boomstream_url; // used instead of the stub
     worker_settings settings;
     int circuit_after = 1000; // the circuit is libs/http's; it would only stand in the way of ugly answers
     std::vector<std::unique_ptr<instance>> daemons;

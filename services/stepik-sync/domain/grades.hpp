@@ -1,9 +1,9 @@
-// A student's row of Stepik's grade book, as far as Coursegate reads it.
+// Compares a student's row of Stepik's grade book with the stored one.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/stepik/grades.hpp"
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -11,38 +11,7 @@
 
 namespace coursegate::stepik_sync {
 
-using digest = std::array<std::uint8_t, 16>;
-
-// One row per student. `results` points into the answer it was read from and is not parsed: most rows of a
-// sweep are unchanged, and the digest shows that.
-struct grade_row
-{
-    std::int64_t user = 0;
-    bool is_teacher = false;
-    std::optional<base::time_point> date_joined;
-    std::optional<base::time_point> last_viewed;
-    std::string_view results;
-    digest results_digest{};
-};
-
-// What Stepik says of one gradable step of one student. Indexed by the step's id: positions move when an
-// author edits.
-struct step_result
-{
-    std::int64_t lesson_id = 0;
-    std::int64_t step_id = 0; // 0 when the entry could not be read: it counts as not passed
-    bool is_passed = false;   // never derived from the score: reviewed steps are passed with 0.0
-};
-
-struct grade_results
-{
-    std::vector<step_result> steps; // sorted by lesson, then step; each step once
-    std::optional<digest> layout; // of the set of step ids; nullopt for a student who never opened the course
-    int malformed = 0;            // entries that could not be read
-};
-
-// Sorts the steps and merges the entries of each step into one, which is passed if any of them is.
-void normalise(std::vector<step_result>& steps);
+using namespace stepik; // rows and results, and the client that reads them
 
 // What is stored of a row.
 struct known_row

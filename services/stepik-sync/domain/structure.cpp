@@ -5,11 +5,6 @@
 
 namespace coursegate::stepik_sync {
 
-bool is_theory(std::string_view block)
-{
-    return block == "text" || block == "video";
-}
-
 int course_lesson::gradable_steps() const
 {
     if (opaque && steps.empty())

@@ -1,6 +1,8 @@
 // What a course consists of, and how two readings of it differ.
 #pragma once
 
+#include "domain/grades.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -10,10 +12,6 @@
 #include <vector>
 
 namespace coursegate::stepik_sync {
-
-// Theory (text, video) never has a result; every other block type is a task. Unknown types are tasks: taking
-// a task for theory could open a lesson that nobody passed.
-bool is_theory(std::string_view block);
 
 struct course_step
 {

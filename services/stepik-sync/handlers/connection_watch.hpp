@@ -4,7 +4,6 @@
 #pragma once
 
 #include "clients/stepik_client.hpp"
-#include "clients/stepik_error.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "storage/course_row.hpp"
 #include "storage/health_store.hpp"
@@ -22,7 +21,7 @@ class connection_watch
 public:
     explicit connection_watch(health_store& store);
 
-    async::task<void> worked(std::int64_t course_id);
+    async::task<void> worked(std::int64_t course_id); // a page of the grade book was read
     async::task<void> failed(const course_row& course, base::error e);
     async::task<void> saw(std::int64_t course_id, const course_answer& course);
     // Re-evaluates the course's health after another change: a sweep ended, or the structure is new.

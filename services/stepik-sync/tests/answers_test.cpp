@@ -1,5 +1,4 @@
-#include "clients/answers.hpp"
-#include "clients/stepik_error.hpp"
+#include "clients/stepik_client.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,56 +1,15 @@
-// Sign-in through Stepik: runs its authorization code grant, then reads the person's account with the
-// person's token. The token is never stored.
+// Sign-in through Stepik. The client is in libs/stepik, because the probe uses it too.
 #pragma once
 
 #include "clients/id_token.hpp"
 #include "domain/sign_in/stepik_account.hpp"
 
-#include "coursegate/async/task.hpp"
-#include "coursegate/base/secret.hpp"
-#include "coursegate/http/client.hpp"
-
-#include <cstdint>
-#include <string>
-#include <vector>
+#include "coursegate/stepik/stepik_login.hpp"
 
 namespace coursegate::web_gateway {
 
-struct stepik_login_settings
-{
-    std::string url; // https://stepik.org
-    std::string client_id;
-    base::secret client_secret;
-};
-
-// A person who has just given consent at Stepik.
-struct stepik_visitor
-{
-    stepik_account who; // without e-mails and courses
-    base::secret token;
-    std::vector<std::int64_t> email_ids{}; // Stepik's ids of the person's e-mail addresses
-};
-
-// Runs on one executor. Errors are oidc_errc.
-class stepik_login
-{
-public:
-    stepik_login(http::client& web, stepik_login_settings s) : web_(web), settings_(std::move(s)) {}
-
-    std::string address_of(const std::string& redirect_uri, const std::string& state) const;
-
-    // Exchanges `code` for a token and identifies the person. A Stepik guest is refused.
-    async::task<base::result<stepik_visitor>> redeem(std::string code, std::string redirect_uri);
-
-    // Adds the person's e-mails, and those of `courses` that the person is enrolled in (only the first
-    // hundred are checked). A field stays empty if Stepik does not answer.
-    async::task<stepik_account> look_closer(stepik_visitor v, std::vector<std::int64_t> courses);
-
-private:
-    async::task<base::result<base::secret>> token(std::string code, std::string redirect_uri);
-    async::task<base::result<nlohmann::json>> get(std::string path, base::secret token);
-
-    http::client& web_;
-    stepik_login_settings settings_;
-};
+using stepik::stepik_login;
+using stepik::stepik_login_settings;
+using stepik::stepik_visitor;
 
 } // namespace coursegate::web_gateway

@@ -20,6 +20,7 @@
 #include "storage/accounts/invitations.hpp"
 #include "storage/accounts/newcomers.hpp"
 #include "storage/accounts/owner_proofs.hpp"
+#include "storage/accounts/stepik_arrivals.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/sign_in/sign_in_attempts.hpp"
 
@@ -293,7 +294,10 @@ async::task<http::response> link_answer(
     owner_proof shown;
     shown.session_id = here->session_id;
     auto body = [&](db::transaction& tx) {
-        return link_identity(tx, by, here->user_id, who, shown, a.replaces);
+        const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
+        if (outcome == linking::linked || outcome == linking::known)
+            request_enrolment_syncs(tx, by, who, here->user_id);
+        return outcome;
     };
     const auto done = co_await g.db.transact(body);
     if (done == linking::linked || done == linking::known) {
@@ -323,7 +327,8 @@ async::task<http::response> came_back(gateway& g, http::request& request, identi
         co_return attempt_failed(g, request, *attempt, 403, not_agreed);
     const auto not_proved = [&](const base::error& why) {
         sign_in_failed(g, request, name_of(w), "not_proved", {}, why.detail);
-        if (why.code == oidc_errc::refused) // the browser's proof is old or invalid
+        // The browser's proof is old or invalid.
+        if (why.code == oidc_errc::refused || why.code == stepik::stepik_errc::refused)
             return attempt_failed(g, request, *attempt, 403, too_old);
         return attempt_failed(g, request, *attempt, 502, no_answer);
     };

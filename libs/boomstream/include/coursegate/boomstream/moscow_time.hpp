@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace coursegate::boomstream_grant {
+namespace coursegate::boomstream {
 
 // "2100-12-12 23:59:59", whole seconds (a fraction is cut off).
 std::string to_moscow(base::time_point t);
@@ -21,4 +21,4 @@ base::result<std::optional<base::time_point>> parse_moscow(std::string_view text
 // The date that we send for "never ends": 2100-12-12 23:59:59 in Moscow.
 base::time_point never_ends();
 
-} // namespace coursegate::boomstream_grant
+} // namespace coursegate::boomstream

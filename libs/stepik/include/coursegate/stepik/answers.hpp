@@ -5,7 +5,7 @@
 #pragma once
 
 #include "coursegate/base/result.hpp"
-#include "domain/grades.hpp"
+#include "coursegate/stepik/grades.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace coursegate::stepik_sync {
+namespace coursegate::stepik {
 
 struct grades_page
 {
@@ -40,7 +40,12 @@ struct course_answer
     std::optional<std::int64_t> review_summary; // the id of its rating_answer
     std::optional<bool> can_view_grades;        // nullopt: the answer does not say
     std::optional<std::int64_t> learners_group; // where learners are found; nullopt: not shown to us
-    std::string mark;                           // differs when the course was edited
+    std::string needed_plan; // for the grade book, such as "enterprise"; empty: Stepik names none
+    // These describe the owner of the token.
+    std::optional<bool> is_enrolled; // nullopt: the response does not say
+    bool is_admin = false;
+    bool is_assistant = false; // also true for teachers and admins
+    std::string mark;          // differs when the course was edited
 };
 
 // An object of /api/course-review-summaries. The fields are those of Stepik's own Android app; no fixture has them.
@@ -90,6 +95,22 @@ struct step_source_answer
         block; // JSON as Stepik sent it; empty if it is larger than 64 KB, as a pasted picture makes it
 };
 
+// An object of /api/progresses about a step. It describes the owner of the token.
+struct step_progress
+{
+    std::int64_t id = 0; // of the step
+    bool is_passed = false;
+    std::optional<base::time_point> last_viewed;
+};
+inline constexpr std::string_view step_progress_prefix = "77-"; // followed by the step's id
+
+// An object of /api/members.
+struct group_member
+{
+    std::int64_t id = 0; // of the user
+    std::optional<base::time_point> date_joined;
+};
+
 template <class T>
 struct list_answer
 {
@@ -105,10 +126,16 @@ base::result<list_answer<unit_answer>> parse_units(std::string& body);
 base::result<list_answer<lesson_answer>> parse_lessons(std::string& body);
 base::result<list_answer<step_answer>> parse_steps(std::string& body);
 base::result<list_answer<step_source_answer>> parse_step_sources(std::string& body);
+base::result<list_answer<step_progress>> parse_progresses(std::string& body);
+base::result<list_answer<group_member>> parse_members(std::string& body);
+
+// Changes whenever a step is added, removed, moved to another lesson or passed. `steps` are normalised.
+digest digest_of_steps(const std::vector<step_result>& steps);
 
 struct token_answer
 {
     std::string access_token;
+    std::string refresh_token; // empty: none
     std::chrono::seconds expires_in{0};
 };
 base::result<token_answer> parse_token(const std::string& body);
@@ -117,4 +144,4 @@ base::result<token_answer> parse_token(const std::string& body);
 // is none.
 std::string error_detail(const std::string& body);
 
-} // namespace coursegate::stepik_sync
+} // namespace coursegate::stepik

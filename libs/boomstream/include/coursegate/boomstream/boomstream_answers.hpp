@@ -3,13 +3,13 @@
 // raw answer may reach a log or a person. Pure functions, so that every ugly answer is a line in a test.
 #pragma once
 
-#include "clients/video_provider.hpp"
+#include "coursegate/boomstream/video_provider.hpp"
 
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace coursegate::boomstream_grant::answers {
+namespace coursegate::boomstream::answers {
 
 // The HTTP response.
 struct raw
@@ -45,11 +45,11 @@ answer<void> read_revoke(const raw& r, const unspeakable& secrets);
 // listbuyers: Items as [...], {"Item": [...]} or {"Item": {...}}; entries without Hash are left out.
 answer<std::vector<listed_buyer>> read_list(const raw& r, const unspeakable& secrets);
 
-// media/bulkinfo: Medias in the same shapes.
+// media/bulkinfo: Items in the same shapes.
 answer<std::vector<video_about>> read_about(const raw& r, const unspeakable& secrets);
 
 // Returns the 9 digits of "123456789", "123-456-789" or the number 123456789. Returns any other text
 // unchanged.
 std::string plain_hash(std::string_view text);
 
-} // namespace coursegate::boomstream_grant::answers
+} // namespace coursegate::boomstream::answers

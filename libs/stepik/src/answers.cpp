@@ -1,6 +1,6 @@
-#include "clients/answers.hpp"
+#include "coursegate/stepik/answers.hpp"
 
-#include "clients/stepik_error.hpp"
+#include "coursegate/stepik/stepik_error.hpp"
 
 #include <nlohmann/json.hpp>
 #include <simdjson.h>
@@ -11,7 +11,7 @@
 #include <cmath>
 #include <limits>
 
-namespace coursegate::stepik_sync {
+namespace coursegate::stepik {
 
 namespace {
 
@@ -242,6 +242,36 @@ std::optional<std::int64_t> lesson_of(std::string_view key)
     return lesson;
 }
 
+// A string that is `prefix` followed by a positive number.
+std::optional<std::int64_t> read_number_in_string(od::value& v, std::string_view prefix = "")
+{
+    const auto text = read_string(v).value_or("");
+    if (!text.starts_with(prefix))
+        return std::nullopt;
+    std::int64_t number = 0;
+    const char* const last = text.data() + text.size();
+    const auto [end, error] = std::from_chars(text.data() + prefix.size(), last, number);
+    return error == std::errc{} && end == last && number > 0 ? std::optional(number) : std::nullopt;
+}
+
+// An action is either a link, which is present only if it is allowed, or an object with `enabled`.
+void read_actions(od::object actions, course_answer& course)
+{
+    each_field(actions, [&](std::string_view action, od::value& value) {
+        const auto type = must(value.type());
+        course.is_admin |= action == "admin_course" && type == json_type::string;
+        course.is_assistant |= action == "assist_course" && type == json_type::string;
+        if (action != "view_grade_book" || type != json_type::object)
+            return;
+        each_field(must(value.get_object()), [&](std::string_view name, od::value& detail) {
+            if (name == "enabled")
+                course.can_view_grades = read_bool(detail);
+            else if (name == "needs_plan")
+                course.needed_plan = read_string(detail).value_or("");
+        });
+    });
+}
+
 } // namespace
 
 base::result<grades_page> parse_grades(std::string& body)
@@ -389,16 +419,10 @@ base::result<list_answer<course_answer>> parse_courses(std::string& body)
                 mark(std::to_string(read_integer(v).value_or(-1)));
             else if (key == "update_date")
                 mark(read_string(v).value_or(""));
-            else if (key == "actions" && must(v.type()) == json_type::object) {
-                each_field(must(v.get_object()), [&](std::string_view action, od::value& details) {
-                    if (action != "view_grade_book" || must(details.type()) != json_type::object)
-                        return;
-                    each_field(must(details.get_object()), [&](std::string_view name, od::value& enabled) {
-                        if (name == "enabled")
-                            c.can_view_grades = read_bool(enabled);
-                    });
-                });
-            }
+            else if (key == "enrollment")
+                c.is_enrolled = must(v.type()) != json_type::null;
+            else if (key == "actions" && must(v.type()) == json_type::object)
+                read_actions(must(v.get_object()), c);
         });
 }
 
@@ -491,6 +515,43 @@ base::result<list_answer<step_source_answer>> parse_step_sources(std::string& bo
         });
 }
 
+base::result<list_answer<step_progress>> parse_progresses(std::string& body)
+{
+    return parse_objects<step_progress>(
+        body, "progresses", [](step_progress& progress, std::string_view key, od::value& v) {
+            constexpr std::int64_t max_epoch_seconds = 4'102'444'800; // the year 2100
+            if (key == "id")
+                progress.id = read_number_in_string(v, step_progress_prefix).value_or(0);
+            else if (key == "is_passed")
+                progress.is_passed = read_bool(v).value_or(false);
+            else if (key == "last_viewed") {
+                const auto seconds =
+                    must(v.type()) == json_type::number ? read_id(v) : read_number_in_string(v);
+                if (seconds && *seconds < max_epoch_seconds)
+                    progress.last_viewed = base::time_point(std::chrono::seconds(*seconds));
+            }
+        });
+}
+
+base::result<list_answer<group_member>> parse_members(std::string& body)
+{
+    return parse_objects<group_member>(
+        body, "members", [](group_member& member, std::string_view key, od::value& v) {
+            if (key == "user")
+                member.id = read_id(v).value_or(0);
+            else if (key == "date_joined")
+                member.date_joined = read_date(v).value;
+        });
+}
+
+digest digest_of_steps(const std::vector<step_result>& steps)
+{
+    std::vector<std::int64_t> numbers;
+    for (const auto& step : steps)
+        numbers.insert(numbers.end(), {step.lesson_id, step.step_id, step.is_passed ? 1 : 0});
+    return digest_of(numbers.data(), numbers.size() * sizeof(std::int64_t));
+}
+
 base::result<token_answer> parse_token(const std::string& body)
 {
     const auto j = nlohmann::json::parse(body, nullptr, false);
@@ -498,6 +559,8 @@ base::result<token_answer> parse_token(const std::string& body)
         return base::fail(stepik_errc::bad_answer, "the token endpoint's answer has no access_token");
     token_answer out;
     out.access_token = j["access_token"].get<std::string>();
+    if (j.contains("refresh_token") && j["refresh_token"].is_string())
+        out.refresh_token = j["refresh_token"].get<std::string>();
     // If no lifetime is given, assume ten minutes: long enough to be useful, short enough to be safe.
     const auto& lifetime = j.contains("expires_in") ? j["expires_in"] : nlohmann::json();
     const double seconds = lifetime.is_number() ? lifetime.get<double>() : 600;
@@ -532,4 +595,4 @@ std::string error_detail(const std::string& body)
     return {};
 }
 
-} // namespace coursegate::stepik_sync
+} // namespace coursegate::stepik

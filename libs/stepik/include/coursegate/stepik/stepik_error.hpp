@@ -4,7 +4,7 @@
 
 #include "coursegate/base/result.hpp"
 
-namespace coursegate::stepik_sync {
+namespace coursegate::stepik {
 
 enum class stepik_errc
 {
@@ -19,6 +19,7 @@ enum class stepik_errc
     not_found,       // 404
     refused,         // another 4xx
     bad_answer,      // not what the API is documented to answer
+    not_connected,   // the student has no token that Stepik accepts
 };
 
 const std::error_category& stepik_category() noexcept;
@@ -30,8 +31,8 @@ bool is_about_the_question(const base::error& e);
 // True when asking again soon may help.
 bool may_pass_by_itself(const base::error& e);
 
-} // namespace coursegate::stepik_sync
+} // namespace coursegate::stepik
 
 template <>
-struct std::is_error_code_enum<coursegate::stepik_sync::stepik_errc> : std::true_type
+struct std::is_error_code_enum<coursegate::stepik::stepik_errc> : std::true_type
 {};

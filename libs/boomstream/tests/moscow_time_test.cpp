@@ -1,9 +1,9 @@
-#include "domain/moscow_time.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
 
 #include <catch2/catch.hpp>
 
 using namespace coursegate;
-using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream;
 
 namespace {
 

@@ -1,8 +1,8 @@
-#include "domain/moscow_time.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
 
 #include <cstdio>
 
-namespace coursegate::boomstream_grant {
+namespace coursegate::boomstream {
 
 namespace {
 
@@ -80,4 +80,4 @@ base::time_point never_ends()
     return sys_days{year{2100} / 12 / 12} + hours{23} + minutes{59} + seconds{59} - offset;
 }
 
-} // namespace coursegate::boomstream_grant
+} // namespace coursegate::boomstream

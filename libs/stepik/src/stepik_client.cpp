@@ -1,15 +1,17 @@
-#include "clients/stepik_client.hpp"
+#include "coursegate/stepik/stepik_client.hpp"
 
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "coursegate/stepik/email_match.hpp"
 #include "coursegate/stepik/learners.hpp"
 
 #include <algorithm>
 #include <deque>
+#include <utility>
 
-namespace coursegate::stepik_sync {
+namespace coursegate::stepik {
 
 namespace {
 
@@ -17,7 +19,7 @@ using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
 constexpr int tries_per_call = 3;
-constexpr std::size_t ids_per_call = 100; // what Stepik's own clients use; more are refused for their length
+constexpr int max_member_pages = 3;       // in case Stepik ignores the filter by user
 constexpr int calls_to_isolate = 24;      // to find the object that breaks a batch
 constexpr auto quiet_without_word = 5s;   // a 429 without Retry-After
 constexpr auto quiet_for_logins = 60s;    // after too many token requests
@@ -48,6 +50,26 @@ base::error with_detail(stepik_errc code, std::string sentence, const http::clie
     return base::fail(code, std::move(sentence));
 }
 
+base::result<course_answer> course_in(std::string& body, std::int64_t id)
+{
+    auto parsed = parse_courses(body);
+    if (!parsed.has_value())
+        return parsed.error();
+    for (auto& c : parsed->items)
+        if (c.id == id)
+            return std::move(c);
+    return base::fail(stepik_errc::not_found, "the course is not in the answer");
+}
+
+// The query "?ids[]=…&ids[]=…", with `prefix` before each id.
+std::string query_of_ids(const std::vector<std::int64_t>& ids, std::string_view prefix = "")
+{
+    std::string query;
+    for (const auto id : ids)
+        query += (query.empty() ? "?ids%5B%5D=" : "&ids%5B%5D=") + std::string(prefix) + std::to_string(id);
+    return query;
+}
+
 } // namespace
 
 struct stepik_client::token_entry
@@ -73,8 +95,9 @@ struct stepik_client::raw_answer
 // What a call has learnt from its earlier tries.
 struct stepik_client::attempt_state
 {
-    bool token_renewed = false; // the previous token got a 401
-    bool went_out = false;      // the last try got as far as Stepik
+    const student_access* student = nullptr; // nullptr: the call uses the application's token
+    bool token_renewed = false;              // the previous token got a 401
+    bool went_out = false;                   // the last try got as far as Stepik
 };
 
 stepik_client::stepik_client(async::executor ex, http::client& web, budget::entrance& budget, settings s)
@@ -133,7 +156,8 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     entry->refusal.reset();
     const auto asked_at = clock::now();
     const application keys = entry->keys;
-    auto answer = co_await fetch_token(keys, l);
+    const base::secret form{"grant_type=client_credentials"};
+    auto answer = co_await fetch_token(keys, form, l);
     if (!answer.has_value()) {
         entry->refusal = answer.error();
         entry->refused_at = clock::now();
@@ -144,13 +168,14 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     }
     // Refresh the token before it expires: a tenth of its lifetime earlier, at most five minutes.
     const clock::duration lifetime = answer->lifetime;
-    entry->token = std::move(answer->token);
+    entry->token = std::move(answer->access);
+    log::never_print(entry->token);
     entry->refresh_at = asked_at + lifetime - std::min<clock::duration>(5min, lifetime / 10);
     co_return entry->token;
 }
 
-async::task<base::result<stepik_client::fresh_token>> stepik_client::fetch_token(
-    const application& app, lane l)
+async::task<base::result<issued_tokens>> stepik_client::fetch_token(
+    const application& app, base::secret form, lane l)
 {
     auto permit = co_await enter(l);
     if (!permit.has_value())
@@ -163,7 +188,7 @@ async::task<base::result<stepik_client::fresh_token>> stepik_client::fetch_token
                                                     base::percent_encode(app.client_secret.expose())));
     request.headers.set("Content-Type", "application/x-www-form-urlencoded");
     request.headers.set("Accept", "application/json");
-    request.body = "grant_type=client_credentials";
+    request.body = form.expose();
     request.deadline = std::min<std::chrono::milliseconds>(settings_.deadline, token_deadline);
     request.max_response_bytes = 64 * 1024;
     const auto answer = co_await web_.send(std::move(request));
@@ -179,10 +204,10 @@ async::task<base::result<stepik_client::fresh_token>> stepik_client::fetch_token
             co_return parsed.error();
         }
         count_call("token", "ok");
-        fresh_token out;
-        out.token = base::secret{std::move(parsed->access_token)};
+        issued_tokens out;
+        out.access = base::secret{std::move(parsed->access_token)};
         out.lifetime = parsed->expires_in;
-        log::never_print(out.token);
+        out.refresh = base::secret{std::move(parsed->refresh_token)};
         co_return out;
     }
     if (status == 429 || status == 497) {
@@ -199,15 +224,77 @@ async::task<base::result<stepik_client::fresh_token>> stepik_client::fetch_token
     count_call("token", "refused");
     // Only OAuth's own errors mean a wrong secret; a proxy's 403 does not.
     const std::string said = error_detail(answer->body);
+    if (said == "invalid_grant") // with status 400 or 401, depending on the version of the OAuth server
+        co_return base::fail(stepik_errc::not_connected, "Stepik no longer accepts the refresh token");
     const bool is_wrong =
         status == 401 || (status == 400 && (said == "invalid_client" || said == "unauthorized_client"));
     co_return with_detail(is_wrong ? stepik_errc::wrong_secret : stepik_errc::refused,
         "the token endpoint answered " + std::to_string(status), *answer);
 }
 
+async::task<base::result<stepik_client::raw_answer>> stepik_client::send(std::int64_t course_id,
+    const std::string& path, const char* name, const base::secret& token, budget::permit permit)
+{
+    http::client_request request;
+    request.url = settings_.url + path;
+    request.headers.set("Authorization", "Bearer " + token.expose());
+    request.headers.set("Accept", "application/json");
+    request.deadline = settings_.deadline;
+    request.max_response_bytes = settings_.max_response_bytes;
+    if (path.starts_with("/api/step-sources")) // its errors must not open the circuit of the sweeps
+        request.upstream = "stepik-step-sources";
+    auto answer = co_await web_.send(std::move(request));
+    if (!answer.has_value()) {
+        const bool is_wrong =
+            answer.error().code == http::errc::too_large || answer.error().code == http::errc::bad_answer;
+        count_call(name, is_wrong ? "bad_answer" : "no_answer");
+        co_return base::fail(
+            is_wrong ? stepik_errc::bad_answer : stepik_errc::unreachable, answer.error().code.message());
+    }
+    const int status = answer->status;
+    if (status == 200) {
+        raw_answer out;
+        out.body = std::move(answer->body);
+        out.last_byte_at = answer->last_byte_at;
+        out.permit = std::move(permit);
+        co_return out;
+    }
+    const std::string said = std::string(name) + " answered " + std::to_string(status);
+    if (status == 401) {
+        count_call(name, "unauthorized");
+        co_return with_detail(stepik_errc::token_refused, said, *answer);
+    }
+    if (status == 429) {
+        count_call(name, "rate_limited");
+        permit.give_back();
+        const auto quiet = quiet_time(*answer, quiet_without_word);
+        log::warning("Stepik asks for fewer requests",
+            {{"course_id", course_id}, {"call", name}, {"quiet_ms", quiet.count()}});
+        co_await budget_.pause(quiet);
+        co_return base::fail(stepik_errc::rate_limited,
+            said + ", asking for " + std::to_string(quiet.count() / 1000) + " s of quiet");
+    }
+    count_call(name, status >= 500 ? "server_error" : "refused");
+    if (status >= 500)
+        co_return base::fail(stepik_errc::server_error, said); // often a page of HTML
+    if (status == 403)
+        co_return with_detail(stepik_errc::forbidden, said, *answer);
+    if (status == 404)
+        co_return with_detail(stepik_errc::not_found, said, *answer);
+    co_return with_detail(stepik_errc::refused, said, *answer);
+}
+
 async::task<base::result<stepik_client::raw_answer>> stepik_client::attempt(
     const application& app, const std::string& path, const char* name, lane l, attempt_state& state)
 {
+    if (state.student != nullptr) {
+        auto permit = co_await enter(l);
+        state.went_out = permit.has_value();
+        if (!permit.has_value())
+            co_return permit.error();
+        co_return co_await send(
+            state.student->course_id, path, name, state.student->token, std::move(*permit));
+    }
     for (;;) {
         state.went_out = false;
         const auto given = co_await token_for(app, l);
@@ -226,69 +313,23 @@ async::task<base::result<stepik_client::raw_answer>> stepik_client::attempt(
             continue;
         }
         state.went_out = true;
-        http::client_request request;
-        request.url = settings_.url + path;
-        request.headers.set("Authorization", "Bearer " + token.expose());
-        request.headers.set("Accept", "application/json");
-        request.deadline = settings_.deadline;
-        request.max_response_bytes = settings_.max_response_bytes;
-        if (path.starts_with("/api/step-sources")) // its errors must not open the circuit of the sweeps
-            request.upstream = "stepik-step-sources";
-        auto answer = co_await web_.send(std::move(request));
-        if (!answer.has_value()) {
-            const bool is_wrong =
-                answer.error().code == http::errc::too_large || answer.error().code == http::errc::bad_answer;
-            count_call(name, is_wrong ? "bad_answer" : "no_answer");
-            co_return base::fail(
-                is_wrong ? stepik_errc::bad_answer : stepik_errc::unreachable, answer.error().code.message());
-        }
-        const int status = answer->status;
-        if (status == 200) {
-            raw_answer out;
-            out.body = std::move(answer->body);
-            out.last_byte_at = answer->last_byte_at;
-            out.permit = std::move(*permit);
-            co_return out;
-        }
-        const std::string said = std::string(name) + " answered " + std::to_string(status);
-        if (status == 401) {
-            count_call(name, "unauthorized");
-            if (entry->token == token)
-                entry->token = {};
-            if (!state.token_renewed) {
-                // Stepik sometimes revokes a token early. Retry once with a new token; a second 401 is an
-                // error.
-                state.token_renewed = true;
-                continue;
-            }
-            co_return with_detail(stepik_errc::token_refused, said, *answer);
-        }
-        if (status == 429) {
-            count_call(name, "rate_limited");
-            permit->give_back();
-            const auto quiet = quiet_time(*answer, quiet_without_word);
-            log::warning("Stepik asks for fewer requests",
-                {{"course_id", app.course_id}, {"call", name}, {"quiet_ms", quiet.count()}});
-            co_await budget_.pause(quiet);
-            co_return base::fail(stepik_errc::rate_limited,
-                said + ", asking for " + std::to_string(quiet.count() / 1000) + " s of quiet");
-        }
-        count_call(name, status >= 500 ? "server_error" : "refused");
-        if (status >= 500)
-            co_return base::fail(stepik_errc::server_error, said); // often a page of HTML
-        if (status == 403)
-            co_return with_detail(stepik_errc::forbidden, said, *answer);
-        if (status == 404)
-            co_return with_detail(stepik_errc::not_found, said, *answer);
-        co_return with_detail(stepik_errc::refused, said, *answer);
+        auto response = co_await send(app.course_id, path, name, token, std::move(*permit));
+        if (response.has_value() || response.error().code != stepik_errc::token_refused)
+            co_return response;
+        if (entry->token == token)
+            entry->token = {};
+        // Stepik sometimes revokes a token early. Retry once with a new token; a second 401 is an error.
+        if (std::exchange(state.token_renewed, true))
+            co_return response;
     }
 }
 
 template <class T>
 async::task<base::result<T>> stepik_client::call(const application& app, std::string path, const char* name,
-    lane l, std::function<base::result<T>(raw_answer&)> parse, int tries)
+    lane l, std::function<base::result<T>(raw_answer&)> parse, int tries, const student_access* student)
 {
     attempt_state state;
+    state.student = student;
     const auto begun = clock::now();
     base::backoff::limits limits;
     limits.first = 400ms;
@@ -332,11 +373,14 @@ base::result<grades_answer> stepik_client::read_grades(raw_answer& raw)
     return out;
 }
 
-async::task<base::result<grades_answer>> stepik_client::grades_page(const application& app, int page)
+async::task<base::result<grades_answer>> stepik_client::grades_page(
+    const application& app, int page, std::string order)
 {
     const std::function<base::result<grades_answer>(raw_answer&)> parse = read_grades;
     std::string path = "/api/course-grades?course=" + std::to_string(app.course_id) +
                        "&is_teacher=false&page=" + std::to_string(page);
+    if (!order.empty())
+        path += "&order=" + base::percent_encode(order);
     co_return co_await call<grades_answer>(
         app, std::move(path), "course-grades", lane::sweep, parse, tries_per_call);
 }
@@ -365,18 +409,36 @@ async::task<base::result<std::vector<std::int64_t>>> stepik_client::learners_by_
     co_return co_await call<ids>(app, std::move(path), "members", lane::sweep, parse, tries_per_call);
 }
 
+async::task<base::result<bool>> stepik_client::is_exact_match(
+    const application& app, std::int64_t learners_group, std::string email, std::int64_t learner)
+{
+    const auto searches = stepik::control_searches(email);
+    for (const auto& search : searches) {
+        const auto found = co_await learners_by_email(app, learners_group, search);
+        if (!found.has_value())
+            co_return found.error();
+        if (stepik::shows_partial_matching(*found, learner))
+            co_return false;
+    }
+    const std::function<base::result<bool>(raw_answer&)> parse = [](raw_answer& raw) -> base::result<bool> {
+        const auto has_address = stepik::has_address_in_name(raw.body);
+        if (!has_address)
+            return base::fail(stepik_errc::bad_answer, "not a user");
+        return !*has_address;
+    };
+    std::string path = "/api/users/" + std::to_string(learner);
+    auto is_exact = co_await call<bool>(app, std::move(path), "users", lane::sweep, parse, tries_per_call);
+    if (!is_exact.has_value() &&
+        (is_exact.error().code == stepik_errc::not_found || is_exact.error().code == stepik_errc::forbidden))
+        co_return false; // a hidden profile proves nothing
+    co_return is_exact;
+}
+
 async::task<base::result<course_answer>> stepik_client::course(const application& app)
 {
     const std::int64_t id = app.course_id;
-    const std::function<base::result<course_answer>(raw_answer&)> parse =
-        [id](raw_answer& raw) -> base::result<course_answer> {
-        auto parsed = parse_courses(raw.body);
-        if (!parsed.has_value())
-            return parsed.error();
-        for (auto& c : parsed->items)
-            if (c.id == id)
-                return std::move(c);
-        return base::fail(stepik_errc::not_found, "the course is not in the answer");
+    const std::function<base::result<course_answer>(raw_answer&)> parse = [id](raw_answer& raw) {
+        return course_in(raw.body, id);
     };
     std::string path = "/api/courses/" + std::to_string(id);
     auto answer =
@@ -430,9 +492,7 @@ async::task<base::result<objects<T>>> stepik_client::by_ids(const application& a
     while (!batches.empty()) {
         const auto batch = std::move(batches.front());
         batches.pop_front();
-        std::string query;
-        for (const auto id : batch)
-            query += (query.empty() ? "?ids%5B%5D=" : "&ids%5B%5D=") + std::to_string(id);
+        const std::string query = query_of_ids(batch);
 
         bool has_next = true;
         for (int page = 1; has_next; ++page) {
@@ -508,4 +568,71 @@ async::task<base::result<objects<step_source_answer>>> stepik_client::step_sourc
     co_return co_await by_ids<step_source_answer>(app, "step-sources", std::move(ids), parse_step_sources);
 }
 
-} // namespace coursegate::stepik_sync
+async::task<base::result<std::optional<base::time_point>>> stepik_client::joining_date(
+    const application& app, std::int64_t learners_group, std::int64_t user, lane l)
+{
+    using members = list_answer<group_member>;
+    const std::function<base::result<members>(raw_answer&)> parse = [](raw_answer& raw) {
+        return parse_members(raw.body);
+    };
+    for (int page = 1; page <= max_member_pages; ++page) {
+        std::string path = "/api/members?group=" + std::to_string(learners_group) +
+                           "&user=" + std::to_string(user) + "&page=" + std::to_string(page);
+        const auto response =
+            co_await call<members>(app, std::move(path), "members", l, parse, tries_per_call);
+        if (!response.has_value())
+            co_return response.error();
+        for (const auto& member : response->items)
+            if (member.id == user)
+                co_return member.date_joined;
+        if (!response->has_next)
+            break;
+    }
+    co_return std::optional<base::time_point>();
+}
+
+async::task<base::result<course_answer>> stepik_client::course_of_student(
+    const student_access& student, lane l)
+{
+    const std::function<base::result<course_answer>(raw_answer&)> parse = [&student](raw_answer& raw) {
+        return course_in(raw.body, student.course_id);
+    };
+    const application none;
+    std::string path = "/api/courses/" + std::to_string(student.course_id);
+    co_return co_await call<course_answer>(
+        none, std::move(path), "course-of-student", l, parse, tries_per_call, &student);
+}
+
+async::task<base::result<list_answer<step_progress>>> stepik_client::progresses(
+    const student_access& student, std::vector<std::int64_t> step_ids, lane l)
+{
+    using list = list_answer<step_progress>;
+    const std::function<base::result<list>(raw_answer&)> parse = [](raw_answer& raw) {
+        return parse_progresses(raw.body);
+    };
+    const application none;
+    const std::string first_page = "/api/progresses" + query_of_ids(step_ids, step_progress_prefix);
+    list all;
+    for (std::size_t page = 1; page <= step_ids.size(); ++page) {
+        std::string path = page == 1 ? first_page : first_page + "&page=" + std::to_string(page);
+        const auto response =
+            co_await call<list>(none, std::move(path), "progresses", l, parse, tries_per_call, &student);
+        if (!response.has_value())
+            co_return response.error();
+        all.items.insert(all.items.end(), response->items.begin(), response->items.end());
+        all.malformed += response->malformed;
+        if (!response->has_next)
+            break;
+    }
+    co_return all;
+}
+
+async::task<base::result<issued_tokens>> stepik_client::refresh_tokens(
+    const application& sign_in, base::secret refresh_token, lane l)
+{
+    const base::secret form{
+        "grant_type=refresh_token&refresh_token=" + base::percent_encode(refresh_token.expose())};
+    co_return co_await fetch_token(sign_in, form, l);
+}
+
+} // namespace coursegate::stepik

@@ -1,13 +1,15 @@
-#include "clients/stepik_login.hpp"
-
-#include "domain/refused.hpp"
+#include "coursegate/stepik/stepik_login.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/site/input.hpp"
+#include "coursegate/input/characters.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/input/email.hpp"
 
 #include <nlohmann/json.hpp>
 
-namespace coursegate::web_gateway {
+#include <algorithm>
+
+namespace coursegate::stepik {
 namespace {
 
 using namespace std::chrono_literals;
@@ -17,10 +19,11 @@ constexpr std::size_t largest_answer = 4 * 1024 * 1024; // a hundred courses wit
 constexpr std::size_t most_ids = 100;                   // in one request: Stepik refuses long addresses
 constexpr std::size_t most_emails = 10;
 constexpr std::size_t longest_name = 100;
+constexpr std::int64_t max_token_seconds = 10'000'000;
 
 base::error no_answer(const char* whose, int status)
 {
-    return base::fail(oidc_errc::unreachable, std::string(whose) + " answered " + std::to_string(status));
+    return base::fail(stepik_errc::unreachable, std::string(whose) + " answered " + std::to_string(status));
 }
 
 // ---- Parsing Stepik's answers, which may have any shape ----
@@ -43,17 +46,15 @@ std::int64_t number_in(const nlohmann::json& j, const char* name)
     return j.is_object() && at != j.end() && at->is_number_integer() ? at->get<std::int64_t>() : 0;
 }
 
+std::string text_of(const nlohmann::json& j, const char* name)
+{
+    return j.contains(name) && j[name].is_string() ? j[name].get<std::string>() : std::string();
+}
+
 std::string name_in(const nlohmann::json& j, const char* name)
 {
-    const auto at = j.is_object() ? j.find(name) : j.end();
-    if (!j.is_object() || at == j.end() || !at->is_string())
-        return {};
-    try {
-        return checked_line(at->get_ref<const std::string&>(), name, longest_name);
-    }
-    catch (const refused&) {
-        return {};
-    }
+    auto line = input::cleaned(text_of(j, name));
+    return input::to_code_points(line).size() <= longest_name ? line : std::string();
 }
 
 // The primary address comes first.
@@ -63,15 +64,10 @@ std::vector<std::string> verified_emails(const nlohmann::json& answer)
     for (const auto& one : list_in(answer, "email-addresses")) {
         if (!one.is_object() || one.value("is_verified", nlohmann::json()) != true)
             continue;
-        try {
-            auto email = checked_email(one.value("email", ""), "email");
-            const bool is_first = one.value("is_primary", nlohmann::json()) == true;
-            out.insert(is_first ? out.begin() : out.end(), std::move(email));
-        }
-        catch (const refused&) { // skip an address that fails our validation
-        }
-        catch (const nlohmann::json::exception&) { // skip an "email" that is not a string
-        }
+        const auto email = input::email_in(text_of(one, "email")).value;
+        const bool is_first = one.value("is_primary", nlohmann::json()) == true;
+        if (email.has_value())
+            out.insert(is_first ? out.begin() : out.end(), *email);
     }
     return out;
 }
@@ -94,7 +90,7 @@ std::string stepik_login::address_of(const std::string& redirect_uri, const std:
            "&scope=read&state=" + base::percent_encode(state);
 }
 
-async::task<base::result<base::secret>> stepik_login::token(std::string code, std::string redirect_uri)
+async::task<base::result<stepik_tokens>> stepik_login::token(std::string code, std::string redirect_uri)
 {
     http::client_request request;
     request.method = "POST";
@@ -110,17 +106,22 @@ async::task<base::result<base::secret>> stepik_login::token(std::string code, st
     request.max_response_bytes = largest_answer;
     const auto answer = co_await web_.send(std::move(request));
     if (!answer.has_value())
-        co_return base::fail(oidc_errc::unreachable, answer.error().code.message());
+        co_return base::fail(stepik_errc::unreachable, answer.error().code.message());
     if (answer->status == 400 || answer->status == 401)
         co_return base::fail(
-            oidc_errc::refused, "Stepik's token endpoint answered " + std::to_string(answer->status));
+            stepik_errc::refused, "Stepik's token endpoint answered " + std::to_string(answer->status));
     if (answer->status != 200)
         co_return no_answer("Stepik's token endpoint", answer->status);
     const auto j = nlohmann::json::parse(answer->body, nullptr, false);
     const auto at = j.is_object() ? j.find("access_token") : j.end();
     if (!j.is_object() || at == j.end() || !at->is_string() || at->get_ref<const std::string&>().empty())
-        co_return base::fail(oidc_errc::bad_answer, "Stepik's token endpoint gave no token");
-    co_return base::secret(at->get<std::string>());
+        co_return base::fail(stepik_errc::bad_answer, "Stepik's token endpoint gave no token");
+    stepik_tokens out;
+    out.access = base::secret(at->get<std::string>());
+    out.refresh = base::secret(text_of(j, "refresh_token"));
+    out.lifetime =
+        std::chrono::seconds(std::clamp<std::int64_t>(number_in(j, "expires_in"), 0, max_token_seconds));
+    co_return out;
 }
 
 async::task<base::result<nlohmann::json>> stepik_login::get(std::string path, base::secret token)
@@ -134,12 +135,12 @@ async::task<base::result<nlohmann::json>> stepik_login::get(std::string path, ba
     request.retries = 1;
     const auto answer = co_await web_.send(std::move(request));
     if (!answer.has_value())
-        co_return base::fail(oidc_errc::unreachable, answer.error().code.message());
+        co_return base::fail(stepik_errc::unreachable, answer.error().code.message());
     if (answer->status != 200)
         co_return no_answer("Stepik's API", answer->status);
     auto j = nlohmann::json::parse(answer->body, nullptr, false);
     if (!j.is_object())
-        co_return base::fail(oidc_errc::bad_answer, "Stepik's API answered no JSON object");
+        co_return base::fail(stepik_errc::bad_answer, "Stepik's API answered no JSON object");
     co_return j;
 }
 
@@ -148,7 +149,7 @@ async::task<base::result<stepik_visitor>> stepik_login::redeem(std::string code,
     const auto given = co_await token(std::move(code), std::move(redirect_uri));
     if (!given.has_value())
         co_return given.error();
-    const auto answer = co_await get("/api/stepics/1", *given); // always returns the token's owner
+    const auto answer = co_await get("/api/stepics/1", given->access); // always returns the token's owner
     if (!answer.has_value())
         co_return answer.error();
     const auto person = first_of(*answer, "users");
@@ -156,12 +157,12 @@ async::task<base::result<stepik_visitor>> stepik_login::redeem(std::string code,
     stepik_visitor out;
     out.who.id = number_in(person, "id");
     if (out.who.id <= 0)
-        co_return base::fail(oidc_errc::bad_answer, "Stepik did not say whose the token is");
+        co_return base::fail(stepik_errc::bad_answer, "Stepik did not say whose the token is");
     if (profile.value("is_guest", nlohmann::json()) == true)
-        co_return base::fail(oidc_errc::refused, "the account at Stepik is a guest's");
+        co_return base::fail(stepik_errc::refused, "the account at Stepik is a guest's");
     out.who.first_name = name_in(person, "first_name");
     out.who.last_name = name_in(person, "last_name");
-    out.token = *given;
+    out.tokens = *given;
     for (const auto& id : list_in(profile, "email_addresses"))
         if (id.is_number_integer() && out.email_ids.size() < most_emails)
             out.email_ids.push_back(id.get<std::int64_t>());
@@ -172,14 +173,14 @@ async::task<stepik_account> stepik_login::look_closer(stepik_visitor v, std::vec
 {
     auto out = std::move(v.who);
     if (!v.email_ids.empty()) {
-        const auto answer = co_await get("/api/email-addresses?" + ids_of(v.email_ids), v.token);
+        const auto answer = co_await get("/api/email-addresses?" + ids_of(v.email_ids), v.tokens.access);
         if (answer.has_value())
             out.emails = verified_emails(*answer);
     }
     if (courses.size() > most_ids)
         courses.resize(most_ids);
     if (!courses.empty()) {
-        const auto answer = co_await get("/api/courses?" + ids_of(courses), v.token);
+        const auto answer = co_await get("/api/courses?" + ids_of(courses), v.tokens.access);
         if (answer.has_value())
             for (const auto& course : list_in(*answer, "courses"))
                 if (number_in(course, "enrollment") > 0)
@@ -188,4 +189,4 @@ async::task<stepik_account> stepik_login::look_closer(stepik_visitor v, std::vec
     co_return out;
 }
 
-} // namespace coursegate::web_gateway
+} // namespace coursegate::stepik

@@ -1,12 +1,12 @@
 // Boomstream's API: POST with a JSON body and the key in the Authorization header, so that neither key,
 // e-mail nor code stands in a URL or in anybody's access log. `ver` is pinned to 1.2: the newest documented
-// one and the one that the official SDK sends; 1.0 is the default and may change under us.
+// one and the one that the official SDK sends. Only listbuyers and listmedia use 1.0.
 //
 // The answer is never logged: it echoes the key.
 #pragma once
 
-#include "clients/boomstream_answers.hpp"
-#include "clients/video_provider.hpp"
+#include "coursegate/boomstream/boomstream_answers.hpp"
+#include "coursegate/boomstream/video_provider.hpp"
 #include "coursegate/http/client.hpp"
 
 #include <chrono>
@@ -14,12 +14,22 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-namespace coursegate::boomstream_grant {
+namespace coursegate::boomstream {
 
 struct boomstream_settings
 {
     std::string url = "https://boomstream.com";
     std::chrono::milliseconds deadline{10'000}; // of one call
+    std::string version = "1.2";
+    // Of listbuyers and listmedia. Later versions changed them in unknown ways, and only 1.0 was recorded.
+    std::string list_version = "1.0";
+};
+
+// A subscription of type single, without a device ban.
+struct new_subscription
+{
+    std::string name;
+    int activations = 0; // the devices of a new buyer
 };
 
 // Calls may run concurrently; `web` must outlive the client. The caller limits rate and concurrency.
@@ -36,7 +46,6 @@ public:
         base::secret api_key, std::string subscription) override;
     async::task<answer<int>> activations(access buyer) override;
     async::task<answer<std::vector<listed_subscription>>> subscriptions(base::secret api_key) override;
-    async::task<answer<std::string>> create(base::secret api_key, new_subscription s) override;
     async::task<answer<void>> add_video(
         base::secret api_key, std::string subscription, std::string media) override;
     async::task<answer<std::vector<video_about>>> videos(
@@ -45,6 +54,12 @@ public:
         base::secret api_key, std::vector<std::string> media) override;
     async::task<answer<std::string>> poster(std::string url) override;
     std::string circuit() const override;
+
+    // For the probe. Returns the new subscription's code, or an empty string if the response names none. Not
+    // idempotent: after an unknown outcome, look for the name in subscriptions().
+    async::task<answer<std::string>> create(base::secret api_key, new_subscription s);
+    // For the probe. Deletes a subscription.
+    async::task<answer<void>> remove(base::secret api_key, std::string subscription);
 
 private:
     template <class T>
@@ -61,4 +76,4 @@ private:
     boomstream_settings settings_;
 };
 
-} // namespace coursegate::boomstream_grant
+} // namespace coursegate::boomstream

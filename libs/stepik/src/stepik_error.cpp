@@ -1,6 +1,6 @@
-#include "clients/stepik_error.hpp"
+#include "coursegate/stepik/stepik_error.hpp"
 
-namespace coursegate::stepik_sync {
+namespace coursegate::stepik {
 
 namespace {
 
@@ -33,6 +33,8 @@ public:
             return "Stepik refused the request";
         case stepik_errc::bad_answer:
             return "Stepik's answer could not be understood";
+        case stepik_errc::not_connected:
+            return "the student has not connected Stepik";
         }
         return "unknown error";
     }
@@ -53,7 +55,8 @@ std::error_code make_error_code(stepik_errc e) noexcept
 
 bool is_about_the_question(const base::error& e)
 {
-    return e.code == stepik_errc::not_found || e.code == stepik_errc::refused;
+    return e.code == stepik_errc::not_found || e.code == stepik_errc::refused ||
+           e.code == stepik_errc::not_connected;
 }
 
 bool may_pass_by_itself(const base::error& e)
@@ -63,4 +66,4 @@ bool may_pass_by_itself(const base::error& e)
            e.code == stepik_errc::bad_answer;
 }
 
-} // namespace coursegate::stepik_sync
+} // namespace coursegate::stepik

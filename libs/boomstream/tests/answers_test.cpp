@@ -1,11 +1,11 @@
-#include "clients/boomstream_answers.hpp"
+#include "coursegate/boomstream/boomstream_answers.hpp"
 
-#include "domain/moscow_time.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
 
 #include <catch2/catch.hpp>
 
 using namespace coursegate;
-using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream;
 
 namespace {
 

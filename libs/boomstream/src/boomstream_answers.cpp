@@ -1,7 +1,7 @@
-#include "clients/boomstream_answers.hpp"
+#include "coursegate/boomstream/boomstream_answers.hpp"
 
-#include "domain/grants.hpp"
-#include "domain/moscow_time.hpp"
+#include "coursegate/boomstream/messages.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/words.hpp"
@@ -13,7 +13,7 @@
 #include <charconv>
 #include <stdexcept>
 
-namespace coursegate::boomstream_grant {
+namespace coursegate::boomstream {
 
 std::string_view to_string(outcome o)
 {
@@ -316,6 +316,7 @@ answer<std::vector<listed_subscription>> read_subscriptions(const raw& r, const 
         s.name = text_of(member(*item, "Name"));
         if (s.name.empty())
             s.name = text_of(member(*item, "Title"));
+        s.type = base::lowered(text_of(member(*item, "Type")));
         s.activations = integer_of(member(*item, "Activation"));
         const auto* ban = member(*item, "DeviceBan");
         s.bans_devices = ban != nullptr && (*ban == true || integer_of(ban) == 1);
@@ -408,4 +409,4 @@ answer<std::vector<video_about>> read_about(const raw& r, const unspeakable& sec
 }
 
 } // namespace answers
-} // namespace coursegate::boomstream_grant
+} // namespace coursegate::boomstream

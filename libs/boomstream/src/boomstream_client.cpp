@@ -1,12 +1,12 @@
-#include "clients/boomstream_client.hpp"
+#include "coursegate/boomstream/boomstream_client.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
 #include "coursegate/metrics/metrics.hpp"
-#include "domain/moscow_time.hpp"
 
 #include <nlohmann/json.hpp>
 
-namespace coursegate::boomstream_grant {
+namespace coursegate::boomstream {
 
 namespace {
 
@@ -14,9 +14,14 @@ constexpr std::size_t answer_limit = 1024 * 1024;
 constexpr std::size_t list_limit = 256 * 1024 * 1024; // some 300 bytes a buyer
 constexpr std::size_t poster_limit = 8 * 1024 * 1024;
 
-nlohmann::json common()
+nlohmann::json common(const boomstream_settings& s)
 {
-    return {{"ver", "1.2"}, {"format", "json"}};
+    return {{"ver", s.version}, {"format", "json"}};
+}
+
+nlohmann::json list_of(const boomstream_settings& s, const std::string& subscription)
+{
+    return {{"ver", s.list_version}, {"format", "json"}, {"code", subscription}};
 }
 
 // Replaces invalid UTF-8 (in an e-mail address, say), so that the worker gets no exception.
@@ -63,6 +68,8 @@ async::task<answer<T>> boomstream_client::ask(const std::string& method, const n
     request.body = text_of(body);
     request.deadline = settings_.deadline;
     request.max_response_bytes = max_response_bytes;
+    if (method == "listbuyers") // a long list that keeps failing must not open the circuit for grants
+        request.upstream = "boomstream-lists";
     auto sent = co_await web_.send(std::move(request));
     if (sent.has_value()) {
         const answers::unspeakable secrets{api_key, hash};
@@ -83,7 +90,7 @@ async::task<answer<T>> boomstream_client::ask(const std::string& method, const n
 
 async::task<answer<granted>> boomstream_client::put_buyer(std::string method, access a)
 {
-    auto body = common();
+    auto body = common(settings_);
     body["code"] = a.subscription;
     body["media"] = a.media;
     body["email"] = a.email;
@@ -105,7 +112,7 @@ async::task<answer<granted>> boomstream_client::extend(access a)
 {
     std::string method = "updatebuyer";
     auto out = co_await put_buyer(std::move(method), std::move(a));
-    // The buyer existed a moment ago, so treat the outcome as unknown and read it from Boomstream's list.
+    // The buyer existed a moment ago, so treat the outcome as unknown.
     if (!out.has_value() && out.error().code == outcome::other_code) {
         auto unclear = out.error();
         unclear.code = outcome::unknown;
@@ -118,7 +125,7 @@ async::task<answer<void>> boomstream_client::revoke(
     base::secret api_key, std::string subscription, base::secret hash)
 {
     const std::string method = "deletebuyer";
-    auto body = common();
+    auto body = common(settings_);
     body["code"] = subscription;
     body["hash"] = hash.expose();
     co_return co_await ask(method, body, api_key, hash, answers::read_revoke, answer_limit);
@@ -128,15 +135,14 @@ async::task<answer<std::vector<listed_buyer>>> boomstream_client::list(
     base::secret api_key, std::string subscription)
 {
     const std::string method = "listbuyers";
-    auto body = common();
-    body["code"] = subscription;
+    const auto body = list_of(settings_, subscription);
     co_return co_await ask(method, body, api_key, no_hash, answers::read_list, list_limit);
 }
 
 async::task<answer<int>> boomstream_client::activations(access buyer)
 {
     const std::string method = "info";
-    auto body = common();
+    auto body = common(settings_);
     body["code"] = buyer.subscription;
     body["media"] = buyer.media;
     body["email"] = buyer.email;
@@ -147,29 +153,37 @@ async::task<answer<int>> boomstream_client::activations(access buyer)
 async::task<answer<std::vector<listed_subscription>>> boomstream_client::subscriptions(base::secret api_key)
 {
     const std::string method = "list";
-    auto body = common();
+    auto body = common(settings_);
     co_return co_await ask(method, body, api_key, no_hash, answers::read_subscriptions, list_limit);
 }
 
 async::task<answer<std::string>> boomstream_client::create(base::secret api_key, new_subscription s)
 {
     const std::string method = "create";
-    auto body = common();
+    auto body = common(settings_);
     body["name"] = s.name;
     body["subscription_type"] = "password";
     body["type"] = "single";
     body["access_expire"] = to_moscow(never_ends()); // each buyer has an end of their own
     body["activation"] = s.activations;
-    body["device_ban"] = s.bans_devices ? 1 : 0;
+    body["device_ban"] = 0;
     body["ip_recovery"] = 0; // else a neighbour behind the same address would watch, too
     co_return co_await ask(method, body, api_key, no_hash, answers::read_created, answer_limit);
+}
+
+async::task<answer<void>> boomstream_client::remove(base::secret api_key, std::string subscription)
+{
+    const std::string method = "delete";
+    auto body = common(settings_);
+    body["code"] = subscription;
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_accepted, answer_limit);
 }
 
 async::task<answer<void>> boomstream_client::add_video(
     base::secret api_key, std::string subscription, std::string media)
 {
     const std::string method = "addmedia";
-    auto body = common();
+    auto body = common(settings_);
     body["code"] = subscription;
     body["media"] = media;
     co_return co_await ask(method, body, api_key, no_hash, answers::read_accepted, answer_limit);
@@ -179,8 +193,7 @@ async::task<answer<std::vector<video_about>>> boomstream_client::videos(
     base::secret api_key, std::string subscription)
 {
     const std::string method = "listmedia";
-    auto body = common();
-    body["code"] = subscription;
+    const auto body = list_of(settings_, subscription);
     co_return co_await ask(method, body, api_key, no_hash, answers::read_about, list_limit);
 }
 
@@ -188,7 +201,7 @@ async::task<answer<std::vector<video_about>>> boomstream_client::about(
     base::secret api_key, std::vector<std::string> media)
 {
     const std::string method = "bulkinfo";
-    auto body = common();
+    auto body = common(settings_);
     body["code"] = media;
     co_return co_await ask(method, body, api_key, no_hash, answers::read_about, answer_limit, "media");
 }
@@ -225,4 +238,4 @@ std::string boomstream_client::circuit() const
     return web_.circuit_state(settings_.url);
 }
 
-} // namespace coursegate::boomstream_grant
+} // namespace coursegate::boomstream

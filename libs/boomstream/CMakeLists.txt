@@ -1,0 +1,2 @@
+coursegate_lib(boomstream PUBLIC coursegate_base coursegate_async coursegate_http
+  PRIVATE coursegate_metrics coursegate_texts nlohmann_json::nlohmann_json)

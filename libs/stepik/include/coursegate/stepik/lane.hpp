@@ -1,0 +1,13 @@
+// Priorities of calls to Stepik: the lanes of its budget (libs/budget).
+#pragma once
+
+namespace coursegate::stepik {
+
+enum class lane
+{
+    sweep,     // planned pages and students; they wait in the database, not in this process
+    structure, // a dozen calls in a row, seldom
+    urgent,    // a person waits: goes ahead of every sweep
+};
+
+} // namespace coursegate::stepik

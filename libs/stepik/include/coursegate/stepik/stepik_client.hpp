@@ -1,0 +1,171 @@
+// Stepik's API, as far as Coursegate reads it. Every call goes through the shared budget, carries the
+// token of the course's application or of a student, and is tried up to three times where a retry can help.
+// All calls but refresh_tokens() are reads, so a call of unknown outcome is safe to retry.
+//
+// Errors of every call: those of stepik_errc. Exceptions: base::dependency_down from the budget.
+#pragma once
+
+#include "coursegate/async/signal.hpp"
+#include "coursegate/async/task.hpp"
+#include "coursegate/base/secret.hpp"
+#include "coursegate/budget/call_budget.hpp"
+#include "coursegate/http/client.hpp"
+#include "coursegate/stepik/answers.hpp"
+#include "coursegate/stepik/lane.hpp"
+#include "coursegate/stepik/stepik_error.hpp"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace coursegate::stepik {
+
+// The author's Stepik application, by which a course is read.
+struct application
+{
+    std::int64_t course_id = 0;
+    std::string client_id;
+    base::secret client_secret;
+    base::time_point as_of{}; // when the author last changed these keys or anything else of the course
+};
+
+// A student's own access token, and the course that is read with it.
+struct student_access
+{
+    std::int64_t course_id = 0;
+    base::secret token;
+};
+
+// A response of the token endpoint.
+struct issued_tokens
+{
+    base::secret access;
+    base::secret refresh;             // empty: Stepik sent none
+    std::chrono::seconds lifetime{0}; // of `access`
+};
+
+// What Stepik's own clients use; longer lists are refused for the length of their URL.
+inline constexpr std::size_t ids_per_call = 100;
+
+// A page of grades and the body that it points into. `permit` holds a concurrency slot: destroying the answer
+// lets the next call begin.
+struct grades_answer
+{
+    std::unique_ptr<std::string> body; // on the heap: rows point into it
+    grades_page page;
+    std::chrono::steady_clock::time_point last_byte_at{};
+    budget::permit permit;
+};
+
+// Objects requested by id. An object that Stepik can't return ("happens for certain steps") is listed in
+// `missing` and is not an error.
+template <class T>
+struct objects
+{
+    std::vector<T> items;
+    std::set<std::int64_t> missing;
+};
+
+class stepik_client
+{
+public:
+    struct settings
+    {
+        std::string url = "https://stepik.org";
+        std::chrono::milliseconds deadline{30'000};        // one try; a page is 1.2 MB and may be slow
+        std::size_t max_response_bytes = 16 * 1024 * 1024; // more than ten times a page
+    };
+
+    // The HTTP client's settings. Its circuit breaker must stay closed during the search for one broken
+    // object in a batch of a hundred, which causes up to eleven errors in a row.
+    static http::client_settings web_settings();
+
+    // `web` and `budget` must outlive the client. Used on one executor.
+    stepik_client(async::executor ex, http::client& web, budget::entrance& budget, settings s);
+    ~stepik_client();
+
+    // GET /api/course-grades?course=…&is_teacher=false&page=…
+    // Only the probe passes an `order`: whether Stepik honours one is unknown.
+    async::task<base::result<grades_answer>> grades_page(
+        const application& app, int page, std::string order = {});
+    // The row of one student; no row is an empty page.
+    async::task<base::result<grades_answer>> grades_of(
+        const application& app, std::int64_t user, lane l = lane::urgent);
+    // Ids of the learners whom Stepik finds by an e-mail, ascending. Uses the sweep lane.
+    async::task<base::result<std::vector<std::int64_t>>> learners_by_email(
+        const application& app, std::int64_t learners_group, std::string email);
+    // Whether `learner`, the only result for `email`, has exactly that address (email_match.hpp). Makes up to four
+    // calls in the sweep lane.
+    async::task<base::result<bool>> is_exact_match(
+        const application& app, std::int64_t learners_group, std::string email, std::int64_t learner);
+
+    // not_found also where Stepik does not show the course to the application's owner.
+    async::task<base::result<course_answer>> course(const application& app);
+    // `id` is a course's review_summary.
+    async::task<base::result<objects<rating_answer>>> rating(const application& app, std::int64_t id);
+
+    // Downloads a course's cover without checking its content. Sends no token: the URL may point to any host.
+    async::task<base::result<std::string>> cover(std::string url);
+
+    // At most 100 ids per call.
+    async::task<base::result<objects<section_answer>>> sections(
+        const application& app, std::vector<std::int64_t> ids);
+    async::task<base::result<objects<unit_answer>>> units(
+        const application& app, std::vector<std::int64_t> ids);
+    async::task<base::result<objects<lesson_answer>>> lessons(
+        const application& app, std::vector<std::int64_t> ids);
+    async::task<base::result<objects<step_answer>>> steps(
+        const application& app, std::vector<std::int64_t> ids);
+    // Stepik shows these only to an application whose owner may edit the lessons.
+    async::task<base::result<objects<step_source_answer>>> step_sources(
+        const application& app, std::vector<std::int64_t> ids);
+
+    // When `user` joined the course, from /api/members. nullopt: the first pages do not list the user.
+    async::task<base::result<std::optional<base::time_point>>> joining_date(
+        const application& app, std::int64_t learners_group, std::int64_t user, lane l);
+
+    // These two fail with token_refused if the student's token has expired or was revoked.
+    async::task<base::result<course_answer>> course_of_student(const student_access& student, lane l);
+    // At most ids_per_call steps. Stepik omits those that it does not show to the student.
+    async::task<base::result<list_answer<step_progress>>> progresses(
+        const student_access& student, std::vector<std::int64_t> step_ids, lane l);
+
+    // Tried once, because Stepik may accept a refresh token only once. `sign_in` is the application that the
+    // student has authorised. Errors: not_connected (the refresh token is invalid), wrong_secret.
+    async::task<base::result<issued_tokens>> refresh_tokens(
+        const application& sign_in, base::secret refresh_token, lane l);
+
+private:
+    struct token_entry;
+    struct raw_answer;
+    struct attempt_state;
+
+    static base::result<grades_answer> read_grades(raw_answer& raw);
+    async::task<base::result<budget::permit>> enter(lane l);
+    async::task<base::result<base::secret>> token_for(const application& app, lane l);
+    async::task<base::result<issued_tokens>> fetch_token(const application& app, base::secret form, lane l);
+    async::task<base::result<raw_answer>> send(std::int64_t course_id, const std::string& path,
+        const char* name, const base::secret& token, budget::permit permit);
+    async::task<base::result<raw_answer>> attempt(
+        const application& app, const std::string& path, const char* name, lane l, attempt_state& state);
+
+    template <class T>
+    async::task<base::result<T>> call(const application& app, std::string path, const char* name, lane l,
+        std::function<base::result<T>(raw_answer&)> parse, int tries,
+        const student_access* student = nullptr);
+
+    template <class T>
+    async::task<base::result<objects<T>>> by_ids(const application& app, const char* name,
+        std::vector<std::int64_t> ids, base::result<list_answer<T>> (*parse)(std::string&));
+
+    async::executor executor_;
+    http::client& web_;
+    budget::entrance& budget_;
+    settings settings_;
+    std::map<std::int64_t, std::shared_ptr<token_entry>> tokens_; // by course
+};
+
+} // namespace coursegate::stepik

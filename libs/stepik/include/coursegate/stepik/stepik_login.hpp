@@ -1,0 +1,56 @@
+// Sign-in through Stepik: runs its authorization code grant, then reads the person's account with the
+// person's token.
+#pragma once
+
+#include "coursegate/stepik/stepik_account.hpp"
+#include "coursegate/stepik/stepik_error.hpp"
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/base/secret.hpp"
+#include "coursegate/http/client.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace coursegate::stepik {
+
+struct stepik_login_settings
+{
+    std::string url; // https://stepik.org
+    std::string client_id;
+    base::secret client_secret;
+};
+
+// A person who has just given consent at Stepik.
+struct stepik_visitor
+{
+    stepik_account who; // without e-mails and courses
+    stepik_tokens tokens;
+    std::vector<std::int64_t> email_ids{}; // Stepik's ids of the person's e-mail addresses
+};
+
+// Runs on one executor. Errors are stepik_errc: unreachable, refused, bad_answer.
+class stepik_login
+{
+public:
+    stepik_login(http::client& web, stepik_login_settings s) : web_(web), settings_(std::move(s)) {}
+
+    std::string address_of(const std::string& redirect_uri, const std::string& state) const;
+
+    // Exchanges `code` for a token and identifies the person. A Stepik guest is refused.
+    async::task<base::result<stepik_visitor>> redeem(std::string code, std::string redirect_uri);
+
+    // Adds the person's e-mails, and those of `courses` that the person is enrolled in (only the first
+    // hundred are checked). A field stays empty if Stepik does not answer.
+    async::task<stepik_account> look_closer(stepik_visitor v, std::vector<std::int64_t> courses);
+
+private:
+    async::task<base::result<stepik_tokens>> token(std::string code, std::string redirect_uri);
+    async::task<base::result<nlohmann::json>> get(std::string path, base::secret token);
+
+    http::client& web_;
+    stepik_login_settings settings_;
+};
+
+} // namespace coursegate::stepik

@@ -1,0 +1,26 @@
+#include "coursegate/stepik/grades.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace coursegate::stepik {
+
+void normalise(std::vector<step_result>& steps)
+{
+    // Among equal steps the passed entry sorts first, so that unique() keeps it.
+    std::sort(steps.begin(), steps.end(), [](const step_result& a, const step_result& b) {
+        return std::tuple(a.lesson_id, a.step_id, !a.is_passed) <
+               std::tuple(b.lesson_id, b.step_id, !b.is_passed);
+    });
+    const auto same = [](const step_result& a, const step_result& b) {
+        return a.lesson_id == b.lesson_id && a.step_id == b.step_id && a.step_id != 0;
+    };
+    steps.erase(std::unique(steps.begin(), steps.end(), same), steps.end());
+}
+
+bool is_theory(std::string_view block)
+{
+    return block == "text" || block == "video";
+}
+
+} // namespace coursegate::stepik
