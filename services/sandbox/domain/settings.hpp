@@ -9,8 +9,9 @@ namespace coursegate::sandbox {
 struct settings
 {
     // All
-    int latency_ms = 0;       // delay before every answer
-    int bytes_per_second = 0; // of a body; 0: at once
+    int latency_ms = 0;           // delay before every answer
+    int bytes_per_second = 0;     // of a body; 0: at once
+    std::string false_assumption; // an id of the probe, such as "B7"; see the README
 
     // Stepik
     int page_size = 20;               // rows of a page
@@ -38,8 +39,6 @@ struct settings
     // Addbuyer with a new hash for a known e-mail: second (adds a buyer) | replaced | kept (keeps the old
     // hash).
     std::string same_email = "second";
-    // Addmedia of a video that another subscription has: allowed | refused | moved (it leaves the others).
-    std::string second_subscription = "allowed";
     bool info_needs_buyer = true;              // ppv/info insists on media, email and hash
     bool buyers_begin_without_devices = false; // a new buyer has Recovery 0 until updatebuyer
     bool repeat_listed_buyers = false;         // listbuyers shows every buyer twice

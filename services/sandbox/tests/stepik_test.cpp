@@ -337,6 +337,8 @@ TEST_CASE("members are found by e-mail: none, one or many")
     CHECK(keys(one[0]) == std::vector<std::string>{"id", "group", "user", "date_joined"});
     CHECK(one[0]["user"] == 900001002);
     CHECK(one[0]["group"] == 12000001);
+    CHECK(found("example.org").empty());
+    p.control("PUT", "settings", {{"false_assumption", "S5"}});
     CHECK(found("example.org").size() == 4);
     CHECK(p.get("/api/members?group=1").status == 403);
     CHECK(p.get("/api/groups/12000001").value["groups"][0]["users"].size() == 4);

@@ -2,6 +2,7 @@
 
 #include "domain/boomstream/moscow_time.hpp"
 #include "domain/text.hpp"
+#include "handlers/boomstream/false_assumptions.hpp"
 #include "handlers/boomstream/objects.hpp"
 #include "handlers/boomstream/parameters.hpp"
 
@@ -184,18 +185,9 @@ struct boomstream_api::impl
         p.required("media");
         auto items = json::array();
         for (const auto& media : p.list("media")) {
-            std::vector<std::string> others;
-            for (const auto& s : of.subscriptions())
-                if (s.code != code && std::ranges::find(s.media, media) != s.media.end())
-                    others.push_back(s.code);
-            if (!others.empty() && w.settings.second_subscription == "refused")
-                throw failure{"Media is already in another subscription"};
             const auto done = of.attach(code, media);
             if (!done)
                 throw failure{message_of(done.error())};
-            if (w.settings.second_subscription == "moved")
-                for (const auto& other : others)
-                    static_cast<void>(of.detach(other, media));
             items.push_back(json{{"Code", media}});
         }
         if (p.version == "1.2")
@@ -297,7 +289,7 @@ struct boomstream_api::impl
             if (const auto* const m = of.find_medium(code))
                 items.push_back(described_medium(*m, p));
         about.detail = std::to_string(items.size()) + " videos";
-        return json{{"Medias", std::move(items)}};
+        return json{{"Items", std::move(items)}};
     }
 
     json media_folder(project& of, const parameters& p, response_notes&)
@@ -339,6 +331,8 @@ struct boomstream_api::impl
     {
         if (r.path.starts_with("/api/media/file/"))
             return take_file(r, r.path.substr(r.path.rfind('/') + 1), about);
+        if (w.settings.false_assumption == "B1" && r.method == "POST")
+            return http::response::redirect(r.path + "/", 302);
         const auto p = read_parameters(r);
         if (!p) {
             parameters none;
@@ -383,7 +377,10 @@ struct boomstream_api::impl
         if (found == methods.end())
             return failed(*p, "Method not found", about);
         try {
-            return finish(*p, (this->*found->second)(*of, *p, about), false);
+            const auto usual = [&](const parameters& sent) {
+                return (this->*found->second)(*of, sent, about);
+            };
+            return finish(*p, falsify_call(w.settings.false_assumption, *of, found->first, *p, usual), false);
         }
         catch (const failure& f) {
             return failed(*p, f.message, about);

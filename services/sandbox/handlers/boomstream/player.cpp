@@ -1,4 +1,5 @@
 #include "handlers/boomstream/player.hpp"
+#include "handlers/boomstream/false_assumptions.hpp"
 
 #include "domain/text.hpp"
 
@@ -22,10 +23,14 @@ screening screen(world& w, const std::string& code, const http::request& r, bool
     if (of == nullptr)
         return {};
     // The real player identifies devices by a cookie; here user agent and address identify a device.
-    const auto device =
+    auto device =
         r.headers.get("X-Device").value_or(r.headers.get("User-Agent").value_or("") + "|" + r.remote_address);
-    return {of->find_medium(code),
-        of->try_watch(code, r.query.get("id_recovery").value_or(""), device, w.now(), spend)};
+    if (w.settings.false_assumption == "B9") // as in a browser that blocks the cookie
+        device = w.random.digits(9);
+    const auto hash = r.query.get("id_recovery").value_or("");
+    if (plays_wrongly(w.settings.false_assumption, *of, code, hash))
+        return {of->find_medium(code), watch::plays};
+    return {of->find_medium(code), of->try_watch(code, hash, device, w.now(), spend)};
 }
 
 std::string code_of(const http::request& r)

@@ -27,6 +27,9 @@ const std::vector<named_knob>& knobs()
     static const std::vector<named_knob> all{
         {"latency_ms", &settings::latency_ms, 0, hour_ms},
         {"bytes_per_second", &settings::bytes_per_second, 0, 1'000'000'000},
+        {"false_assumption", &settings::false_assumption, 0, 0,
+            {"", "S0", "S3", "S5", "S6", "S7", "S8", "S9", "S11", "B1", "B2", "B3", "B4", "B5", "B6", "B7",
+                "B8", "B9", "B11", "B12", "B13", "B14"}},
         {"page_size", &settings::page_size, 1, 1000},
         {"honour_page_size", &settings::honour_page_size},
         {"max_ids", &settings::max_ids, 1, 10'000},
@@ -48,7 +51,6 @@ const std::vector<named_knob>& knobs()
         {"numbers", &settings::numbers, 0, 0, {"recorded", "strings"}},
         {"duplicate_buyers", &settings::duplicate_buyers},
         {"same_email", &settings::same_email, 0, 0, {"second", "replaced", "kept"}},
-        {"second_subscription", &settings::second_subscription, 0, 0, {"allowed", "refused", "moved"}},
         {"info_needs_buyer", &settings::info_needs_buyer},
         {"buyers_begin_without_devices", &settings::buyers_begin_without_devices},
         {"repeat_listed_buyers", &settings::repeat_listed_buyers},

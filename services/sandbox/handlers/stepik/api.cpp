@@ -1,8 +1,11 @@
 #include "handlers/stepik/api.hpp"
 
+#include "coursegate/base/text.hpp"
 #include "domain/text.hpp"
+#include "handlers/stepik/false_assumptions.hpp"
 #include "handlers/stepik/lists.hpp"
 #include "handlers/stepik/objects.hpp"
+#include "handlers/stepik/progresses.hpp"
 #include "handlers/stepik/responses.hpp"
 
 #include <algorithm>
@@ -135,11 +138,15 @@ struct stepik_api::impl
         grade_query q; // the same people as in the grade book, found the same way
         q.search = r.query.get("search").value_or("");
         q.everybody = true;
+        q.user = number(r, "user");
         q.page_size = static_cast<int>(room->grades.enrolments().size()) + 1;
         const auto rows = room->grades.select(q).rows;
         std::vector<std::int64_t> all;
+        const bool matches_parts = q.search.empty() || w.settings.false_assumption == "S5";
         for (const auto row : rows)
-            all.push_back(static_cast<std::int64_t>(row));
+            if (matches_parts ||
+                base::lowered(room->grades.enrolments()[row].person->email) == base::lowered(q.search))
+                all.push_back(static_cast<std::int64_t>(row));
         return list(r, w.settings, "members", all, [&](std::int64_t row) -> std::optional<json> {
             const auto& e = room->grades.enrolments()[static_cast<std::size_t>(row)];
             return json{{"id", e.member_id}, {"group", *group}, {"user", e.person->id},
@@ -319,6 +326,8 @@ struct stepik_api::impl
             return lessons(r, *c);
         if (object == "steps")
             return steps(r, *c);
+        if (object == "progresses")
+            return own_progresses(w, r, c->account);
         if (object == "step-sources")
             return step_sources(r, *c);
         if (object == "members")
@@ -366,6 +375,7 @@ stepik_api::~stepik_api() = default;
 http::response stepik_api::get(const http::request& r, response_notes& about)
 {
     auto out = impl_->get(r, about);
+    falsify_stepik(impl_->w.settings.false_assumption, r, out);
     compress(out, r, impl_->w.settings.gzip);
     return out;
 }

@@ -42,7 +42,7 @@ http::response issue_stepik_token(world& w, const http::request& r, response_not
     }
     about.detail = "client " + id.substr(0, 40);
     const auto grant = form.get("grant_type").value_or("");
-    if (grant != "client_credentials" && grant != "authorization_code")
+    if (grant != "client_credentials" && grant != "authorization_code" && grant != "refresh_token")
         return json_response(
             400, json{{"error", grant.empty() ? "invalid_request" : "unsupported_grant_type"}});
     const auto* const a = w.find_application(id);
@@ -52,12 +52,14 @@ http::response issue_stepik_token(world& w, const http::request& r, response_not
     auto account = std::optional(a->account);
     if (grant == "authorization_code")
         account = w.take_code(form.get("code").value_or(""), *a, form.get("redirect_uri").value_or(""));
-    if (!account)
+    if (grant == "refresh_token")
+        account = w.take_refresh_token(form.get("refresh_token").value_or(""), *a);
+    if (!account || (grant == "refresh_token" && w.settings.false_assumption == "S8"))
         return json_response(400, json{{"error", "invalid_grant"}});
     json out{{"access_token", w.issue_token(*account)}, {"scope", "read write"},
         {"expires_in", w.settings.token_seconds}, {"token_type", "Bearer"}};
-    if (grant == "authorization_code")
-        out["refresh_token"] = base::to_hex(base::random_bytes(15));
+    if (grant != "client_credentials")
+        out["refresh_token"] = w.issue_refresh_token(*a, *account);
     return json_response(200, out);
 }
 

@@ -1,0 +1,50 @@
+#include "handlers/boomstream/false_assumptions.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::sandbox {
+
+nlohmann::ordered_json falsify_call(std::string_view id, const project& of, std::string_view method,
+    parameters p, const std::function<nlohmann::ordered_json(const parameters&)>& usual)
+{
+    const auto has_code_elsewhere = [&](const subscription& s) {
+        return s.code != p.text("code") && s.by_hash.contains(p.text("hash"));
+    };
+    if (id == "B2" && method == "ppv/addbuyer" && std::ranges::any_of(of.subscriptions(), has_code_elsewhere))
+        return {{"Message", "Buyer added"}};
+    if (id == "B3" && method == "ppv/addbuyer" && p.text("email").ends_with(".invalid"))
+        throw failure{"Invalid parameter value: email " + p.text("email")};
+    if (id == "B14" && method == "ppv/delete")
+        return {{"Message", "Subscription deleted"}};
+    if (id == "B6" && method == "ppv/updatebuyer")
+        p.values.erase("access_expire");
+    if (id == "B13")
+        p.values.erase("activation");
+
+    auto out = usual(p);
+    if (id == "B4" && method == "ppv/listbuyers")
+        return {{"Buyers", out["Items"]}};
+    if (id == "B5" && method == "ppv/listmedia")
+        return {{"Videos", out["Medias"]}};
+    if (id == "B12" && method == "ppv/list")
+        for (auto& item : out["Items"])
+            item.erase("Type");
+    return out;
+}
+
+bool plays_wrongly(std::string_view id, const project& of, const std::string& media, const std::string& code)
+{
+    if (id != "B7" && id != "B11")
+        return id == "B8";
+    return std::ranges::any_of(of.subscriptions(), [&](const subscription& s) {
+        const auto at = s.by_hash.find(code);
+        if (at == s.by_hash.end() || std::ranges::count(s.media, media) == 0)
+            return false;
+        const auto& b = s.buyers[at->second];
+        return id == "B7" ? !b.live : b.live && b.media != media;
+    });
+}
+
+} // namespace coursegate::sandbox

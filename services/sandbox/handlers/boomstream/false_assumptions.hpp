@@ -1,0 +1,21 @@
+// How Boomstream behaves under the setting `false_assumption`. Where it can, it reports success for what it did not do,
+// because that is the hardest failure to notice.
+#pragma once
+
+#include "domain/boomstream/ppv.hpp"
+#include "handlers/boomstream/parameters.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <functional>
+
+namespace coursegate::sandbox {
+
+// Carries out `method` ("ppv/addbuyer") through `usual`, so that the assumption `id` is false. Throws `failure`.
+nlohmann::ordered_json falsify_call(std::string_view id, const project& of, std::string_view method,
+    parameters p, const std::function<nlohmann::ordered_json(const parameters&)>& usual);
+
+// True if the player ignores its rules, and plays the video with this code.
+bool plays_wrongly(std::string_view id, const project& of, const std::string& media, const std::string& code);
+
+} // namespace coursegate::sandbox

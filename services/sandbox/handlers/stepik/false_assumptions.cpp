@@ -1,0 +1,35 @@
+#include "handlers/stepik/false_assumptions.hpp"
+
+#include "handlers/stepik/responses.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::sandbox {
+
+void falsify_stepik(std::string_view id, const http::request& r, http::response& usual)
+{
+    if (id.empty() || usual.status != 200)
+        return;
+    const auto& object = r.path_parameters.at("object");
+    const auto change_each = [&](auto change) {
+        auto body = nlohmann::ordered_json::parse(usual.body);
+        for (auto& item : body[object])
+            change(item);
+        usual.body = body.dump();
+    };
+    const bool is_about_one_user = r.query.get("user").has_value();
+    if ((id == "S0" && object == "sections") || (id == "S9" && object == "members" && is_about_one_user) ||
+        (id == "S11" && object == "course-grades" && is_about_one_user))
+        usual = not_permitted();
+    else if (id == "S3" && object == "course-grades")
+        change_each([](auto& row) {
+            if (auto& results = row["results"]; !results.empty())
+                results.erase(results.begin());
+        });
+    else if (id == "S6" && object == "email-addresses")
+        change_each([](auto& address) { address.erase("is_verified"); });
+    else if (id == "S7" && object == "progresses")
+        change_each([](auto& progress) { progress["is_passed"] = false; });
+}
+
+} // namespace coursegate::sandbox
