@@ -2639,42 +2639,49 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/courses/{course_id}/locks:
+  /v1/courses/{course_id}/subscription:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [courses]
-      operationId: getLocks
+      operationId: getSubscriptionStatus
       x-scope: read
-      summary: How far the locks and the free lessons of a course are
+      summary: What a student's code opens at Boomstream, and how far a change of subscription is
       responses:
         '200':
           description: As it is now.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/CourseLocks'}
-              example: &locks
-                asked_for: true
-                exposed_videos: 0
-                former_buyers: 3
-                free_lessons: [1140055]
-                playing_lessons: []
-                locks:
-                  - {lesson_id: 1140055, boom_media: V1140055, purpose: students, ready: true, problem: null, detail: ''}
+              schema:
+                type: object
+                required: [unknown_types, unassigned_videos, exposed_videos, former_buyers, move_stopped]
+                properties:
+                  unknown_types:
+                    type: array
+                    items: {type: string}
+                    description: Subscriptions whose type Boomstream has not reported. Their videos do not open.
+                  unassigned_videos: {type: integer, description: Videos without a subscription.}
+                  exposed_videos: {type: integer, description: The most videos of several lessons that a new student's code opens.}
+                  former_buyers: {type: integer, description: Students whose old code still opens a whole group.}
+                  move_stopped:
+                    type: boolean
+                    description: Boomstream did not accept a student's new code. `POST /v1/courses/{course_id}/sweeps` tries again.
+              example: {unknown_types: [], unassigned_videos: 0, exposed_videos: 0, former_buyers: 3, move_stopped: false}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
-    post:
+    put:
       tags: [courses]
-      operationId: askForLocks
+      operationId: changeSubscription
       x-scope: courses
-      summary: Give each video a subscription of its own at Boomstream
+      summary: Change to a subscription of type single, with a code for each student and video
       description: |
-        Concerns every video whose subscription other lessons share, now and later. One subscription is made and tried first,
-        then the rest. Asking again repeats what Boomstream has refused, and makes nothing twice. Emits `lesson_media_changed`.
+        Asks Boomstream first, and refuses a group or a subscription that lacks videos; `dry_run` lists those. The subscription
+        gets every video that does not name one of type single, and becomes the default unless the environment gives that.
+        Existing students are moved gradually and keep watching, so leave the videos in the old subscription meanwhile.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2685,16 +2692,25 @@ paths:
             schema:
               type: object
               additionalProperties: false
+              required: [subscription_code]
               properties:
+                subscription_code: {type: string, pattern: '^[A-Za-z0-9_-]{1,64}$'}
+                dry_run: {type: boolean}
+                confirmed: {type: boolean, description: You vouch for the type and the videos where Boomstream does not report them.}
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {reason: Sales begin}
+            example: {subscription_code: SBXVIDEO, dry_run: true}
       responses:
-        '202':
-          description: Noted; the subscriptions follow.
+        '200':
+          description: What Boomstream reports; null where it reports nothing. Without `dry_run` the change is saved.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/CourseLocks'}
-              example: *locks
+              schema:
+                type: object
+                required: [kind, missing_videos]
+                properties:
+                  kind: {type: string, enum: [group, single, null], nullable: true}
+                  missing_videos: {type: array, nullable: true, items: {$ref: '#/components/schemas/MediaPart'}}
+              example: {kind: single, missing_videos: []}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -2705,6 +2721,28 @@ paths:
   /v1/courses/{course_id}/free-lessons:
     parameters:
       - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [courses]
+      operationId: getFreeLessons
+      x-scope: read
+      summary: Which lessons play for visitors
+      responses:
+        '200':
+          description: As it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FreeLessons'}
+              example: &free_lessons
+                subscription_code: SBXVISIT
+                free_lessons: [1140055]
+                playing_lessons: []
+                problems: []
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '503': {$ref: '#/components/responses/Unavailable'}
     put:
       tags: [courses]
       operationId: putFreeLessons
@@ -2734,15 +2772,21 @@ paths:
                     required: [lesson_id]
                     properties:
                       lesson_id: {type: integer, format: int64, minimum: 1}
+                subscription_code:
+                  type: string
+                  pattern: '^[A-Za-z0-9_-]{1,64}$'
+                  description: |
+                    A subscription of type single without a device ban, which students do not use. No free lesson plays
+                    without one. Left out: it stays.
                 reason: {$ref: '#/components/schemas/Reason'}
-            example: {lessons: [{lesson_id: 1140055}]}
+            example: {lessons: [{lesson_id: 1140055}], subscription_code: SBXVISIT}
       responses:
         '200':
           description: Saved.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/CourseLocks'}
-              example: *locks
+              schema: {$ref: '#/components/schemas/FreeLessons'}
+              example: *free_lessons
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -2765,8 +2809,9 @@ paths:
       summary: Say what kind a Boomstream subscription is
       description: |
         `group`: a code opens all its videos at Boomstream, so only our own player keeps the lessons that are not passed
-        yet closed. `single`: it holds one lesson's video, which makes a lock of its own. Subscriptions that were only
-        named by videos are taken for groups. Emits `lesson_media_changed` for its lessons when the kind changed.
+        yet closed. `single`: each student gets a code for each video. The type is read from Boomstream within seconds,
+        and that replaces what you state here. While neither is known, nothing opens in the subscription.
+        Emits `lesson_media_changed` for its lessons when the kind changed.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2795,7 +2840,7 @@ paths:
                 lessons: [1140055]
                 videos: 1
                 exposed_lessons: 0
-                sentence: One lesson, one lock.
+                sentence: Each student has a separate code for each video.
         '201':
           description: Noted.
           content:
@@ -2807,15 +2852,6 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '404': {$ref: '#/components/responses/CourseNotFound'}
-        '409':
-          description: '`single_subscription`: it holds several lessons.'
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Error'}
-              example:
-                error: single_subscription
-                message: 'Subscription SBXGROUP holds 3 lessons: a single one can hold one. Give the others their own first.'
-                field: kind
         '503': {$ref: '#/components/responses/Unavailable'}
 
   /v1/courses/{course_id}/lessons/{lesson_id}/media:
@@ -2891,7 +2927,7 @@ paths:
                     lessons: [1140055]
                     videos: 1
                     exposed_lessons: 0
-                    sentence: One lesson, one lock.
+                    sentence: Each student has a separate code for each video.
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -2900,8 +2936,7 @@ paths:
         '409':
           description: |
             `duplicate`: the part is given twice, or the video is attached elsewhere in the course (the message says
-            where). `single_subscription`: a single subscription would get a second lesson. `structure_unknown`: Stepik
-            has not been read yet.
+            where). `structure_unknown`: Stepik has not been read yet.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
@@ -4072,6 +4107,8 @@ paths:
                             fault, stuck, stuck_student, away, ends. Daemons add their own kinds, such as sales and homework.
                         sentence: {type: string}
                         facts: {type: string, description: May be empty.}
+                        cause: {type: string, description: The cause of a fault; may be empty.}
+                        advice: {type: string, description: The remedy of a fault; empty in other lines.}
                         is_news: {type: boolean, description: 'true: something has happened today, and nothing waits.'}
                         actions:
                           type: array
@@ -4106,7 +4143,8 @@ paths:
       summary: What only a person can put right
       description: |
         Whoever found it: readings of Stepik, calls to Boomstream, comparisons with it. The same list as on the site's page
-        `/admin/trouble`; authors see their own courses'. What is tried again by itself is in `/v1/failures`.
+        `/admin/trouble`; authors see their own courses'. A refusal that is retried automatically is in `/v1/failures`
+        at once, and here after two minutes.
       parameters:
         - $ref: '#/components/parameters/Lang'
         - $ref: '#/components/parameters/Limit'
@@ -4124,7 +4162,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [kind, course_id, sentence, detail, people, since, user_id, email, page]
+                      required: [kind, course_id, sentence, detail, advice, people, since, user_id, email, page]
                       properties:
                         kind:
                           type: string
@@ -4132,15 +4170,19 @@ paths:
                             Each daemon declares its own kinds, so expect others than these. For operators, without a course:
                             letters, payments, backup, backup_proof. In a course: stepik_away: Stepik does not answer;
                             sweeps_late: the daemon that reads Stepik is behind;
+                            grants_failing, revocations_failing: calls have failed or had no readable outcome for two minutes;
+                            calls_late: calls have not gone out for three minutes;
                             stepik: keys or rights keep results from being read; boomstream: it refuses the key; subscription_gone: a subscription of
                             the course is unknown there; refused: grants that wait for a person, see `/v1/failures`; devices: a
                             student has used up theirs, see `/v1/devices`; foreign_buyers: see
                             `/v1/courses/{course_id}/foreign-buyers`; buyers_missing: Boomstream has lost more than one comparison
                             repairs; codes_shared: students of several authors keep a code that all of these know, because
-                            Boomstream did not take another one; locks, free_lessons: see `/v1/courses/{course_id}/locks`.
+                            Boomstream did not take another one; subscription_type, move_stopped: see
+                            `/v1/courses/{course_id}/subscription`; free_lessons: see `/v1/courses/{course_id}/free-lessons`.
                         course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Null: the whole installation.'}
                         sentence: {type: string, description: For people.}
                         detail: {type: string, description: In the words of Stepik or Boomstream; may be empty.}
+                        advice: {type: string, description: The remedy.}
                         people: {type: integer, minimum: 0, description: Whom it keeps waiting; 0 where that is not known.}
                         since: {$ref: '#/components/schemas/MaybeTime'}
                         user_id: {type: string, format: uuid, nullable: true, description: Where it is one student's.}
@@ -4153,6 +4195,7 @@ paths:
                     course_id: 247644
                     sentence: "Anna Example can't watch on a new device: Boomstream's limit is used up."
                     detail: ''
+                    advice: Open “Health” in the admin area and press “Give new devices”.
                     people: 1
                     since: '2026-01-02T03:04:05.678901Z'
                     user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
@@ -5423,7 +5466,6 @@ components:
             - proof_not_found
             - request_not_found
             - rule_not_found
-            - single_subscription
             - structure_unknown
             - too_many_keys
             - too_many_requests
@@ -5673,11 +5715,16 @@ components:
         - wrong_secret
         - course_not_found
         - grade_book_not_visible
+        - grade_book_needs_plan
+        - grade_book_refused
         - learners_not_visible
         - boomstream_away
         - boomstream_unclear
         - wrong_api_key
         - subscription_not_found
+        - lessons_refused
+        - learner_search_refused
+        - buyer_calls_refused
     ProviderHealth:
       type: object
       required: [ok, problem]
@@ -5761,38 +5808,31 @@ components:
         boom_media: {$ref: '#/components/schemas/MediaCode'}
         subscription_code: {type: string, nullable: true}
         title: {type: string}
-    CourseLocks:
+    FreeLessons:
       type: object
-      required: [asked_for, exposed_videos, former_buyers, free_lessons, playing_lessons, locks]
+      required: [subscription_code, free_lessons, playing_lessons, problems]
       properties:
-        asked_for: {type: boolean, description: The author has asked for a lock for each video.}
-        exposed_videos: {type: integer, description: The most videos of several lessons that a new student's code opens.}
-        former_buyers: {type: integer, description: Students whose code still opens a whole subscription.}
+        subscription_code: {type: string, nullable: true}
         free_lessons: {type: array, items: {type: integer, format: int64}, description: Those that are to play for strangers.}
         playing_lessons: {type: array, items: {type: integer, format: int64}, description: Those that do.}
-        locks:
+        problems:
           type: array
           items:
             type: object
-            required: [lesson_id, boom_media, purpose, ready, problem, detail]
+            required: [lesson_id, boom_media, problem, detail]
             properties:
               lesson_id: {type: integer, format: int64}
               boom_media: {type: string}
-              purpose: {type: string, enum: [students, visitors]}
-              ready: {type: boolean}
               problem:
                 type: string
-                nullable: true
-                description: |
-                  refused, not_listed, video_missing, buyer_missing, one_subscription, devices_limited, or move_failed: the lock
-                  works, but Boomstream did not take an older student's code there, and the course's moves have stopped.
+                description: One of not_listed, not_single, device_ban, refused, video_missing, buyer_missing and devices_limited.
               detail: {type: string, description: Boomstream's words.}
     SubscriptionUse:
       type: object
       required: [subscription_code, kind, is_default, lessons, videos, exposed_lessons, sentence]
       properties:
         subscription_code: {type: string}
-        kind: {type: string, enum: [group, single]}
+        kind: {type: string, enum: [group, single, null], nullable: true, description: 'Null: not known yet.'}
         is_default: {type: boolean}
         lessons: {type: array, items: {$ref: '#/components/schemas/StepikId'}}
         videos: {type: integer}
@@ -5975,6 +6015,7 @@ components:
         - not_enrolled
         - left_course
         - teaches
+        - not_connected
         - stepik_unreadable
         - to_be_bought
         - steps_missing

@@ -239,6 +239,7 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     auto telegram = read_provider(env, "TELEGRAM_LOGIN", "Telegram", "https://oauth.telegram.org");
     telegram.scope = "openid profile";
     telegram.secret_in_header = true;
+    telegram.destination = http::destination::telegram;
     if (!telegram.client_id.empty())
         out.telegram = telegram;
     out.telegram_bot_token = env.secret("TELEGRAM_BOT_TOKEN",
@@ -309,6 +310,8 @@ config read_config(runtime::environment& env)
         env.url("MEDIA_URL", "where browsers reach the edges of live streams; empty: at APP_URL", "");
     out.stepik_url = env.url("STEPIK_URL", "address of Stepik", "https://stepik.org");
     out.boomstream_url = env.url("BOOMSTREAM_URL", "address of Boomstream", "https://boomstream.com");
+    // The sandbox serves the player, too. In Compose, play_url reaches it only from outside the containers.
+    out.probe_play_url = out.boomstream_url.starts_with("https://") ? out.play_url : out.boomstream_url;
     out.providers = read_providers(env, out.stepik_url);
     out.mail = runtime::read_mail(env, out.providers.site, "own passwords");
     env.refuse_known_secrets({out.stepik_url});

@@ -25,6 +25,7 @@ struct config
     std::vector<std::string> trusted_proxies; // addresses
     std::optional<course_settings> environment_course{};
     std::string play_url;                 // without a slash at its end
+    std::string probe_play_url;           // where this daemon reaches the player
     std::string media_url;                // the same; may be empty
     provider_settings providers;          // identity providers for sign-in
     std::optional<mail::settings> mail{}; // password sign-in needs it

@@ -9,7 +9,9 @@
 #include "handlers/boundary/student_state.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/environment_course.hpp"
+#include "handlers/catalog/probe_runner.hpp"
 #include "handlers/catalog/recording_uploads.hpp"
+#include "handlers/catalog/subscription_types.hpp"
 #include "handlers/event_log/feed_reader.hpp"
 #include "handlers/event_log/on_event.hpp"
 #include "handlers/forward/forward.hpp"
@@ -114,6 +116,7 @@ try {
     g.navigation = navigation_of(behind);
     g.pages_in_app = pages_in_app(behind);
     inner_daemons inner{daemon.executor(), behind};
+    probe_runner probes{daemon.executor(), g, cfg.stepik_url, cfg.boomstream_url, cfg.probe_play_url};
     mail::queue post{daemon.executor(), db, cfg.mail, letters_of(g)};
     const auto listening = settings_of_server(g, cfg, common.admin_host);
     http::server server{daemon.executor(), listening, with_inner_routes(g, inner, routes(g))};
@@ -136,9 +139,11 @@ try {
         auto body = [](db::transaction& tx) { tell_ended_access(tx); };
         co_await db.transact(body);
     });
+    daemon.every(std::chrono::seconds(1), "subscription types", [&g] { return read_subscription_types(g); });
     daemon.every(std::chrono::seconds(2), "uploads", [&g] { return follow_uploads(g); });
     daemon.every(std::chrono::seconds(1), "imports", [&g] { return carry_out_imports(g); });
-    return daemon.run({from_environment, listener, feed, news}, {looks, passwords.hashing, post, server});
+    return daemon.run({from_environment, listener, feed, news},
+        {looks, passwords.hashing, post, probes.component(), server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

@@ -15,14 +15,17 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/courses_api.hpp"
 #include "handlers/catalog/first_steps.hpp"
-#include "handlers/catalog/lock_pages.hpp"
+#include "handlers/catalog/free_lesson_pages.hpp"
+#include "handlers/catalog/lesson_links_page.hpp"
 #include "handlers/catalog/media_api.hpp"
 #include "handlers/catalog/media_choice_page.hpp"
 #include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_pages.hpp"
+#include "handlers/catalog/probe_pages.hpp"
 #include "handlers/catalog/recording_uploads.hpp"
 #include "handlers/catalog/rule_pages.hpp"
 #include "handlers/catalog/rules_api.hpp"
+#include "handlers/catalog/subscription_pages.hpp"
 #include "handlers/event_log/stream.hpp"
 #include "handlers/help/faq_pages.hpp"
 #include "handlers/help/help_api.hpp"
@@ -69,6 +72,7 @@
 #include "handlers/profile/profile.hpp"
 #include "handlers/sign_in/been_before.hpp"
 #include "handlers/sign_in/by_email.hpp"
+#include "handlers/sign_in/connect_stepik.hpp"
 #include "handlers/sign_in/identities.hpp"
 #include "handlers/sign_in/methods_to_keep.hpp"
 #include "handlers/sign_in/password.hpp"
@@ -87,6 +91,7 @@
 #include "handlers/student/finish.hpp"
 #include "handlers/student/free_lesson.hpp"
 #include "handlers/student/lesson.hpp"
+#include "handlers/student/lesson_link.hpp"
 #include "handlers/student/own_check.hpp"
 #include "handlers/student/pictures.hpp"
 #include "handlers/student/player.hpp"
@@ -222,9 +227,12 @@ std::vector<http::route> routes(gateway& g)
             tools(courses, reach::a_course, right::course, put_whole_media_route), a_table},
         {"POST", "/v1/courses/{course_id}/media",
             tools(courses, reach::a_course, right::course, put_many_media_route), a_table},
-        {"GET", "/v1/courses/{course_id}/locks", tools(read, reach::a_course, right::course, locks_route)},
-        {"POST", "/v1/courses/{course_id}/locks",
-            tools(courses, reach::a_course, right::course, ask_for_locks_route)},
+        {"GET", "/v1/courses/{course_id}/subscription",
+            tools(read, reach::a_course, right::course, subscription_route)},
+        {"PUT", "/v1/courses/{course_id}/subscription",
+            tools(courses, reach::a_course, right::owner, change_subscription_route)},
+        {"GET", "/v1/courses/{course_id}/free-lessons",
+            tools(read, reach::a_course, right::course, free_lessons_route)},
         {"PUT", "/v1/courses/{course_id}/free-lessons",
             tools(courses, reach::a_course, right::free_access, put_free_lessons_route)},
         {"PUT", "/v1/courses/{course_id}/rules",
@@ -360,6 +368,7 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/v1/chat-questions", daemons(ask_in_chat_route), a_text},
 
         // A lesson and its video
+        {"GET", "/go/{course_id}/{lesson_id}", for_visitor(g, lesson_link_page)},
         {"GET", "/lessons/{id}", for_visitor(g, lesson_page)},
         {"POST", "/lessons/{id}/watch", for_visitor(g, watch_form)},
         {"GET", "/play/{secret_id}", open(play_route)},
@@ -478,6 +487,9 @@ std::vector<http::route> routes(gateway& g)
             a_table},
         {"POST", "/admin/courses/{course_id}/contact", for_staff(g, right::course, contact_form)},
         {"POST", "/admin/courses/{course_id}/first-steps", for_staff(g, right::owner, first_steps_form)},
+        {"GET", "/admin/courses/{course_id}/probe", for_staff(g, right::owner, probe_page)},
+        {"POST", "/admin/courses/{course_id}/probe", for_staff(g, right::owner, probe_form)},
+        {"GET", "/admin/courses/{course_id}/links", for_staff(g, right::course, lesson_links_page)},
         {"GET", "/admin/courses/{course_id}/media", for_staff(g, right::course, media_page)},
         {"POST", "/admin/courses/{course_id}/media", for_staff(g, right::course, media_form), a_table},
         {"POST", "/admin/courses/{course_id}/media/lesson", for_staff(g, right::course, media_lesson_form),
@@ -489,8 +501,12 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/courses/{course_id}/media/choice", for_staff(g, right::course, media_choice_page)},
         {"POST", "/admin/courses/{course_id}/media/choice", for_staff(g, right::course, media_choice_form),
             a_list},
-        {"GET", "/admin/courses/{course_id}/locks", for_staff(g, right::course, locks_page)},
-        {"POST", "/admin/courses/{course_id}/locks", for_staff(g, right::course, locks_form)},
+        {"GET", "/admin/courses/{course_id}/subscription", for_staff(g, right::course, subscription_page)},
+        {"POST", "/admin/courses/{course_id}/subscription", for_staff(g, right::owner, subscription_form)},
+        {"POST", "/admin/courses/{course_id}/subscription/type",
+            for_staff(g, right::course, subscription_type_form)},
+        {"POST", "/admin/courses/{course_id}/subscription/retry",
+            for_staff(g, right::course, retry_move_form)},
         {"GET", "/admin/courses/{course_id}/free-lessons", for_staff(g, right::course, free_lessons_page)},
         {"POST", "/admin/courses/{course_id}/free-lessons",
             for_staff(g, right::free_access, free_lessons_form)},
@@ -555,6 +571,7 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/login/stepik/account", open(start_anew_form)},
         {"GET", "/login/link", open(link_page)},
         {"POST", "/login/link", open(link_form)},
+        {"GET", "/connect/stepik", for_visitor(g, connect_stepik_page)},
         {"GET", "/profile/identities", for_visitor(g, identities_page)},
         {"GET", "/profile/join", for_visitor(g, own_merge_page)},
         {"POST", "/profile/join", for_visitor(g, own_merge_form)},

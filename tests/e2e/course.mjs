@@ -10,7 +10,7 @@ import { onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, student, found, group, videos, sandbox } = JSON.parse(what);
+const { email, code, course, student, found, group, single, visitors, videos, sandbox } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 const table = (rows) => rows.map(([, media, subscription, title]) => `${title}\t1\t${media}\t${subscription}`).join('\n');
 
@@ -45,15 +45,23 @@ async function connectFromNothing(page, look) {
   assert.ok(taken <= 10, `${taken} clicks and fields`);
   await page.goto(`${site}/admin/courses/${course}`);
   await page.getByText('51 lessons, all with video').waitFor();
-  await page.getByText('Locks: one code opens 51 videos').waitFor();
-  await look('locks-red');
-  await page.getByRole('link', { name: 'Make the locks' }).click();
-  await look('locks-before');
-  await page.getByRole('button', { name: 'Give each video a lock' }).click();
-  await page.getByText('Videos that you add later get their locks by themselves.').waitFor({ timeout: 120000 });
-  await look('locks');
+  await page.getByText('Subscription: one code opens 51 videos').waitFor();
+  await look('subscription-red');
+  await page.getByRole('link', { name: 'Set up the subscription' }).click();
+  const check = async (subscription, result) => {
+    await page.getByLabel('Code of the new subscription').fill(subscription);
+    await page.getByRole('button', { name: 'Check the subscription' }).click();
+    await page.getByText(result).waitFor();
+  };
+  await check(videos[0][2], videos[1][1]); // it has the first video only
+  await look('subscription-lacks');
+  await check(single, 'and all the videos');
+  await look('subscription-preview');
+  await page.getByRole('button', { name: `Change to ${single}` }).click();
+  await page.getByText('a new code opens no other lesson').waitFor();
 
   await page.getByRole('link', { name: 'Free lessons' }).click();
+  await page.getByLabel('Code of the subscription for visitors').fill(visitors);
   await page.getByRole('checkbox').first().check();
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByText('Saved.').waitFor();
@@ -67,6 +75,10 @@ async function connectFromNothing(page, look) {
   await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
   await look('free-lesson');
 
+  await page.goto(`${site}/admin/courses/${course}`);
+  await page.getByRole('button', { name: 'Run the test' }).click();
+  await page.getByText(/^Connection test of .*: passed/).waitFor({ timeout: 200_000 });
+  await look('probe');
   await page.goto(`${site}/admin/courses/${course}`);
   await page.locator('.steps').waitFor({ state: 'detached' }); // the last of them ticks itself once the students were read
   await page.getByRole('link', { name: 'Today' }).first().click();
@@ -108,7 +120,7 @@ await onEachScreen(site, async (page, screen) => {
   await look('connect-wrong');
   await giveKeys('sandbox-secret', 'sandbox-key', 'NOSUCH');
   await page.getByText('has no subscription with this code').waitFor();
-  await giveKeys('sandbox-secret', 'sandbox-key', group);
+  await giveKeys('sandbox-secret', 'sandbox-key', single);
   await page.getByText('The keys work and are saved.').waitFor();
 
   await look('course');

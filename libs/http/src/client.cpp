@@ -1,17 +1,15 @@
 #include "coursegate/http/client.hpp"
 
+#include "connector.hpp"
 #include "host.hpp"
-#include "public_address.hpp"
 #include "roundtrip.hpp"
 #include "text.hpp"
-#include "watchdog.hpp"
 
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/words.hpp"
 
-#include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
@@ -23,8 +21,6 @@
 namespace coursegate::http {
 
 namespace asio = boost::asio;
-using boost::system::error_code;
-using tcp = asio::ip::tcp;
 using std::chrono::steady_clock;
 using time_point = steady_clock::time_point;
 
@@ -131,6 +127,12 @@ struct outcome
     std::unique_ptr<roundtrip> opened{}; // an answer whose body is still to be read
 };
 
+// Destinations may use different proxies, so they share no connections.
+std::string pool_key(const url& where, destination to, const std::string& upstream)
+{
+    return where.origin() + " " + std::to_string(static_cast<int>(to)) + " " + upstream;
+}
+
 void take_back(host& from, const roundtrip& trip)
 {
     if (trip.can_be_kept())
@@ -177,8 +179,7 @@ struct client::impl
     };
 
     std::shared_ptr<host> host_of(const call& c);
-    async::task<std::shared_ptr<transport>> connect(
-        std::shared_ptr<host> h, time_point deadline, outcome& out);
+    async::task<std::shared_ptr<transport>> connect(const call& c, host& h, outcome& out);
     // `into` is null when the caller reads the body itself.
     async::task<outcome> try_once(const call& c, std::shared_ptr<host> h, whole_answer* into);
     async::task<outcome> try_repeatedly(const call& c, whole_answer& into, int retries);
@@ -187,7 +188,7 @@ struct client::impl
     async::executor executor;
     client_settings settings;
     std::unordered_map<std::string, std::shared_ptr<host>> hosts;
-    std::unique_ptr<http::tls> tls; // made at the first https call: the certificates cost memory
+    connector connections{executor, settings};
 };
 
 std::shared_ptr<host> client::impl::host_of(const call& c)
@@ -195,81 +196,23 @@ std::shared_ptr<host> client::impl::host_of(const call& c)
     for (auto& [name, known] : hosts)
         known->close_idle();
     const auto& upstream = c.request.upstream;
-    auto& h = hosts[upstream.empty() ? c.where.origin() : c.where.origin() + " " + upstream];
+    auto& h = hosts[pool_key(c.where, c.request.destination, upstream)];
     if (!h)
         h = std::make_shared<host>(executor, c.where, upstream, settings);
     return h;
 }
 
-async::task<std::shared_ptr<transport>> client::impl::connect(
-    std::shared_ptr<host> h, time_point deadline, outcome& out)
+async::task<std::shared_ptr<transport>> client::impl::connect(const call& c, host& h, outcome& out)
 {
-    const auto stop_connecting = steady_clock::now() + settings.connect_timeout;
-    const auto end = std::min(deadline, stop_connecting);
-    const auto fail = [&](std::string why) {
-        const bool is_overdue = steady_clock::now() >= deadline;
+    const auto end = std::min(c.deadline, steady_clock::now() + settings.connect_timeout);
+    std::string why;
+    auto opened = co_await connections.connect(h, c.request.destination, end, why);
+    if (!opened) {
+        const bool is_overdue = steady_clock::now() >= c.deadline;
         out.failure = is_overdue ? errc::deadline : errc::not_sent;
         out.detail = is_overdue ? "the deadline passed while connecting" : std::move(why);
-    };
-
-    if (h->where().is_tls && !tls)
-        try {
-            tls = std::make_unique<http::tls>(settings);
-        }
-        catch (const base::bad_configuration& e) {
-            fail(e.what());
-            co_return nullptr;
-        }
-
-    std::string why;
-    auto addresses = co_await h->addresses(end, why);
-    if (settings.public_addresses_only &&
-        std::erase_if(addresses, [](const tcp::endpoint& e) { return !is_public(e.address()); }) > 0)
-        why = "its address is in a private network";
-    if (addresses.empty()) {
-        fail(why.empty() ? "the name was not resolved in time" : why);
-        co_return nullptr;
     }
-
-    for (std::size_t i = 0; i < addresses.size(); ++i) {
-        const auto now = steady_clock::now();
-        if (now >= end)
-            break;
-        // Split the time, so that an unresponsive address leaves time for the remaining addresses.
-        const auto share = now + (end - now) / static_cast<long>(addresses.size() - i);
-        tcp::socket socket(executor);
-        error_code ec;
-        {
-            time_limit limit(executor, share, [&socket] {
-                error_code ignored;
-                socket.close(ignored);
-            });
-            co_await socket.async_connect(addresses[i], asio::redirect_error(asio::use_awaitable, ec));
-            if (ec == asio::error::operation_aborted && !limit.has_cut())
-                throw boost::system::system_error(ec);
-            if (ec || limit.has_cut()) {
-                why = limit.has_cut() ? "no connection in time" : "no connection: " + ec.message();
-                continue;
-            }
-        }
-        socket.set_option(tcp::no_delay(true), ec);
-        socket.non_blocking(true, ec);
-        const auto t =
-            h->where().is_tls ? tls->wrap(std::move(socket), h->where().host) : make_plain(std::move(socket));
-        time_limit limit(executor, end, [t] { t->close(); });
-        why = co_await t->open();
-        if (why.empty() && !limit.has_cut())
-            co_return t;
-        const auto state = co_await asio::this_coro::cancellation_state;
-        if (state.cancelled() != asio::cancellation_type::none)
-            throw boost::system::system_error(asio::error::operation_aborted);
-        if (limit.has_cut())
-            why = "TLS: no handshake in time";
-        t->close();
-    }
-    h->forget_addresses();
-    fail(why);
-    co_return nullptr;
+    co_return opened;
 }
 
 async::task<outcome> client::impl::try_once(const call& c, std::shared_ptr<host> h, whole_answer* into)
@@ -305,7 +248,7 @@ async::task<outcome> client::impl::try_once(const call& c, std::shared_ptr<host>
         out = outcome{};
         out.may_have_arrived = may_have_arrived;
         if (!connection)
-            connection = co_await connect(h, c.deadline, out);
+            connection = co_await connect(c, *h, out);
         if (!connection)
             break;
         const timing limits{c.deadline, c.silence};
@@ -413,6 +356,18 @@ void check_method(const client_request& r)
 } // namespace
 
 async::task<base::result<client_response>> client::send(client_request r)
+{
+    const auto self = impl_;
+    if (!self->settings.on_finished)
+        co_return co_await follow_redirects(std::move(r));
+    const auto started = steady_clock::now();
+    auto response = co_await follow_redirects(r);
+    self->settings.on_finished(
+        {r, response, std::chrono::floor<std::chrono::milliseconds>(steady_clock::now() - started)});
+    co_return response;
+}
+
+async::task<base::result<client_response>> client::follow_redirects(client_request r)
 {
     const auto self = impl_;
     check_method(r);
@@ -532,7 +487,7 @@ std::string client::circuit_state(const std::string& url) const
     const auto where = parse_url(url);
     if (!where)
         return "closed";
-    const auto known = impl_->hosts.find(where->origin());
+    const auto known = impl_->hosts.find(pool_key(*where, destination::external, ""));
     return known == impl_->hosts.end() ? "closed" : std::string(known->second->circuit());
 }
 

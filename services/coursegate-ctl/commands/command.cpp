@@ -118,6 +118,10 @@ const std::vector<command>& own_commands()
             "look at the whole installation: what is wrong, how to mend it, and where the runbook tells more; exit 3 when "
             "something is",
             run_doctor},
+        {"probe",
+            "probe [--course ID] [--video CODE]… [--learner EMAIL] [--yes] [--person] [--max-delay SECONDS] [--report FILE]",
+            "test a course's Stepik and Boomstream accounts, even before installing; --yes allows test subscriptions",
+            run_probe},
         {"ready", "ready [--watch SECONDS --mark FILE]",
             "ask the daemon on this host (ADMIN_PORT) whether it is ready: exit 0 or 1; where FILE says that it was, "
             "go on asking for SECONDS",

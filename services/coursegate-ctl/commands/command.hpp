@@ -74,6 +74,7 @@ int run_keep_queues(runtime::environment& env, const std::vector<std::string>& w
 int run_definitions(runtime::environment& env, const std::vector<std::string>& words);
 int run_ready(runtime::environment& env, const std::vector<std::string>& words);
 int run_doctor(runtime::environment& env, const std::vector<std::string>& words);
+int run_probe(runtime::environment& env, const std::vector<std::string>& words);
 int run_status(runtime::environment& env, const std::vector<std::string>& words);
 int run_admin(runtime::environment& env, const std::vector<std::string>& words);
 int run_link(runtime::environment& env, const std::vector<std::string>& words);

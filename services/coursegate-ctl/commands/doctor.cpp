@@ -8,6 +8,7 @@
 #include "clients/programs.hpp"
 #include "clients/settings_store.hpp"
 #include "domain/new_settings.hpp"
+#include "storage/probe_results.hpp"
 #include "storage/sealed_boxes.hpp"
 #include "storage/server_state.hpp"
 #include "storage/system_state.hpp"
@@ -50,6 +51,7 @@ struct examination
     setting_values all = environment_settings(); // includes the settings file's values
     std::vector<std::string> parts;
     std::vector<finding> found;
+    std::vector<std::string> probes; // the last result for each course
     bool is_database_there = false, is_broker_there = false, has_all_tables = false;
 
     void wrong(std::string what, const std::string& mend, const std::string& page)
@@ -279,6 +281,17 @@ void look_at_work(examination& x, db::session& owner)
     }
 }
 
+void look_at_probes(examination& x, db::session& owner)
+{
+    for (const auto& p : read_probe_results(owner)) {
+        x.probes.push_back(fmt::format("course {}: {}", p.course_id,
+            p.finished_at ? line_of(p.summary) + ", at " + base::to_iso8601(*p.finished_at) : "never run"));
+        for (const auto& a : p.summary.blockers())
+            x.wrong(fmt::format("course {}: {} fails ({})", p.course_id, a.id, a.claim),
+                std::string(a.advice), "probefails");
+    }
+}
+
 void look_at_site(examination& x)
 {
     const auto site = x.all["APP_URL"];
@@ -307,8 +320,7 @@ void look_at_bot(examination& x)
     const auto token = x.all["TELEGRAM_BOT_TOKEN"];
     if (token.empty())
         return;
-    const auto url = x.all["TELEGRAM_API_URL"];
-    json_api telegram{url.empty() ? "https://api.telegram.org" : url, {}};
+    auto telegram = json_api::telegram(x.all["TELEGRAM_API_URL"]);
     try { // do not print the exception: its message contains the token
         const auto there = telegram.get("/bot" + token + "/getWebhookInfo")["result"].value("url", "");
         if (there != x.all["TELEGRAM_BOT_WEBHOOK_URL"])
@@ -318,7 +330,8 @@ void look_at_bot(examination& x)
     }
     catch (const call_failed& e) {
         if (e.status == 0)
-            x.wrong("Telegram can't be reached from here", "curl -sSI https://api.telegram.org", "botbehind");
+            x.wrong("Telegram can't be reached from here; if it is blocked, check TELEGRAM_PROXY_URL",
+                "curl -sSI https://api.telegram.org", "botbehind");
         else if (e.status == 401 || e.status == 404)
             x.wrong("Telegram does not know TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botbehind");
         else
@@ -354,6 +367,9 @@ void print(const examination& x)
             }
         if (is_well)
             fmt::print("ok      {}\n", part);
+        if (part == "probe")
+            for (const auto& line : x.probes)
+                fmt::print("        {}\n", line);
     }
 }
 
@@ -379,6 +395,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& words)
         if (!x.has_all_tables)
             return;
         x.look_at("work", "coursegate-ctl upgrade", "versionsdiffer", [&] { look_at_work(x, session); });
+        x.look_at("probe", "coursegate-ctl upgrade", "versionsdiffer", [&] { look_at_probes(x, session); });
         x.look_at("backup", "coursegate-ctl upgrade", "versionsdiffer", [&] { look_at_backups(x, session); });
     });
     x.look_at("broker", "systemctl restart rabbitmq-server", "outboxold", [&] {
@@ -392,8 +409,8 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& words)
     x.look_at("machine", "df -h", "diskfills", [&] { look_at_machine(x); });
 
     if (args.has("--json")) {
-        nlohmann::json out{
-            {"ok", x.found.empty()}, {"parts", x.parts}, {"findings", nlohmann::json::array()}};
+        nlohmann::json out{{"ok", x.found.empty()}, {"parts", x.parts}, {"probes", x.probes},
+            {"findings", nlohmann::json::array()}};
         for (const auto& f : x.found)
             out["findings"].push_back({{"part", f.part}, {"what", f.what}, {"mend", f.mend},
                 {"runbook", runbook() + "#" + f.page}});

@@ -6,6 +6,7 @@
 #include "commands/command.hpp"
 #include "commands/divide.hpp"
 #include "commands/installation.hpp"
+#include "commands/prompt.hpp"
 
 #include "clients/gateway.hpp"
 #include "clients/programs.hpp"
@@ -23,7 +24,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
-#include <iostream>
 #include <map>
 #include <memory>
 #include <sstream>
@@ -36,24 +36,13 @@ namespace {
 
 constexpr auto patience = std::chrono::seconds(60);
 
-std::string ask(const std::string& question, const std::string& otherwise)
-{
-    fmt::print("{}{}: ", question, otherwise.empty() ? "" : " [" + otherwise + "]");
-    std::fflush(stdout);
-    std::string line;
-    if (!std::getline(std::cin, line))
-        throw std::runtime_error("no answer: nothing more is changed");
-    return line.empty() ? otherwise : line;
-}
-
 // Checks the bot's token. Telegram also returns the bot's name, which links to the bot need.
 std::string fault_of_bot(setting_values& all)
 {
     const auto token = all["TELEGRAM_BOT_TOKEN"];
     if (token.empty())
         return {};
-    const auto url = all["TELEGRAM_API_URL"];
-    json_api telegram{url.empty() ? "https://api.telegram.org" : url, {}};
+    auto telegram = json_api::telegram(all["TELEGRAM_API_URL"]);
     try { // do not print the exception: its message contains the token
         const auto bot = telegram.get("/bot" + token + "/getMe");
         all["TELEGRAM_BOT_USERNAME"] = bot["result"]["username"].get<std::string>();
@@ -61,8 +50,9 @@ std::string fault_of_bot(setting_values& all)
         return {};
     }
     catch (const call_failed& e) {
-        return e.status == 0 ? "Telegram can't be reached from here"
-                             : "TELEGRAM_BOT_TOKEN: Telegram knows no such token";
+        return e.status == 0
+                   ? "Telegram can't be reached from here; if it is blocked, check TELEGRAM_PROXY_URL"
+                   : "TELEGRAM_BOT_TOKEN: Telegram knows no such token";
     }
 }
 
@@ -108,6 +98,21 @@ void ask_for(const std::string& question, std::string& value, const std::functio
     }
 }
 
+void ask_for_stepik_sign_in(setting_values& all)
+{
+    const auto site = all["APP_URL"].substr(0, all["APP_URL"].find_last_not_of('/') + 1);
+    fmt::print(
+        "Free Stepik courses need sign-in with Stepik. Create an application at stepik.org/oauth2/applications:\n"
+        "confidential, authorization code, with the redirect URI {}/login/stepik/callback\n",
+        site);
+    auto& id = all["STEPIK_LOGIN_CLIENT_ID"];
+    auto& secret = all["STEPIK_LOGIN_CLIENT_SECRET"];
+    ask_for("Client id of the sign-in application; empty: none", id, [&] {
+        secret = id.empty() ? "" : ask("Its client secret", secret);
+        return std::string(id.empty() || !secret.empty() ? "" : "the client secret is missing");
+    });
+}
+
 void ask_for_site(setting_values& all, std::string& admin)
 {
     ask_for("Address of the site, as browsers have it", all["APP_URL"],
@@ -122,6 +127,7 @@ void ask_for_site(setting_values& all, std::string& admin)
             all["SMTP_URL"].empty() ? "" : ask("Letters come from this address", all["MAIL_FROM"]);
         return fault_of_mail(all, admin);
     });
+    ask_for_stepik_sign_in(all);
 }
 
 // Whether `list` still has every key of `before`. What a lost key encrypted can't be decrypted any more.
@@ -232,7 +238,7 @@ void ask_for_course(json_api& gateway)
         keys["STEPIK_CLIENT_ID"] = ask("  client id of its Stepik application", "");
         keys["STEPIK_CLIENT_SECRET"] = ask("  client secret", "");
         keys["BOOMSTREAM_API_KEY"] = ask("  API key of its Boomstream project", "");
-        keys["BOOMSTREAM_SUBSCRIPTION"] = ask("  Boomstream subscription", "");
+        keys["BOOMSTREAM_SUBSCRIPTION"] = ask("  Boomstream subscription (type single is recommended)", "");
         try {
             connect_course(gateway, course, keys);
         }

@@ -3,11 +3,12 @@
 #include "domain/names.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/boomstream/boomstream_client.hpp"
+#include "coursegate/boomstream/messages.hpp"
 #include "coursegate/site/input.hpp"
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 
 namespace coursegate::web_gateway {
@@ -36,16 +37,6 @@ std::string text(const json& object, std::string_view name)
     return found && found->is_string() ? found->get<std::string>() : std::string();
 }
 
-// Phrases seen in answers to a wrong key. "Application not found" is one of them, so check this before
-// looking for "not found".
-bool is_about_the_key(const std::string& message)
-{
-    constexpr std::array<std::string_view, 5> phrases{
-        "api key", "apikey", "unauthorized", "application not found", "access denied"};
-    return std::any_of(
-        phrases.begin(), phrases.end(), [&](auto p) { return message.find(p) != message.npos; });
-}
-
 struct parsed_answer
 {
     std::optional<course_fault> fault{};
@@ -61,7 +52,7 @@ parsed_answer read(const base::result<http::client_response>& answer)
         return out;
     out.content = json::parse(answer->body, nullptr, false);
     const auto said = base::lowered(text(out.content, "message"));
-    if (answer->status == 401 || answer->status == 403 || is_about_the_key(said)) {
+    if (answer->status == 401 || answer->status == 403 || boomstream::is_about_the_key(said)) {
         out.fault = course_fault::wrong_api_key;
         return out;
     }
@@ -121,7 +112,9 @@ async::task<base::result<http::client_response>> boomstream_project::post(std::s
 async::task<base::result<http::client_response>> boomstream_project::call(
     std::string path, base::secret api_key, json body, std::chrono::milliseconds deadline)
 {
-    body["ver"] = "1.2";
+    const boomstream::boomstream_settings daemons;
+    const bool is_list = path == "ppv/listmedia" || path == "ppv/listbuyers";
+    body["ver"] = is_list ? daemons.list_version : daemons.version;
     body["format"] = "json";
     http::client_request request;
     request.method = "POST";
@@ -154,10 +147,15 @@ async::task<subscription_list> boomstream_project::subscriptions(
     const auto got = read(answer);
     subscription_list out;
     out.fault = got.fault;
-    if (!got.fault)
-        for (const auto& item : list_of(got.content, "items").value_or(std::vector<json>()))
-            if (auto code = text(item, "code"); !code.empty())
-                out.codes.push_back(std::move(code));
+    if (got.fault)
+        co_return out;
+    for (const auto& item : list_of(got.content, "items").value_or(std::vector<json>())) {
+        const auto code = text(item, "code");
+        if (!code.empty())
+            out.codes.push_back(code);
+        if (const auto kind = base::lowered(text(item, "type")); kind == "group" || kind == "single")
+            out.kinds.emplace(code, kind);
+    }
     co_return out;
 }
 
@@ -180,17 +178,29 @@ async::task<subscription_view> boomstream_project::look(base::secret api_key, st
     auto out = co_await videos(api_key, subscription, call_deadline);
     if (out.fault)
         co_return out;
-    std::string method = "list"; // ppv/info may insist on a buyer, and a new subscription has none
-    std::optional<std::string> none;
-    auto answer = co_await post(std::move(method), std::move(api_key), std::move(none), call_deadline);
-    const auto got = read(answer);
-    const auto items = got.fault ? std::nullopt : list_of(got.content, "items");
-    for (const auto& item : items.value_or(std::vector<json>())) {
-        const auto kind = base::lowered(text(item, "type"));
-        if (text(item, "code") == subscription && (kind == "group" || kind == "single"))
-            out.kind = kind;
-    }
+    // ppv/info may insist on a buyer, and a new subscription has none.
+    auto all = co_await subscriptions(std::move(api_key), call_deadline);
+    out.kind = all.kinds[subscription];
     co_return out;
+}
+
+// Each call names a subscription that does not exist. If Boomstream objects to that, it has let the key use the method.
+async::task<std::optional<course_fault>> boomstream_project::try_buyer_calls(base::secret api_key)
+{
+    const json nobody{{"code", "00000000"}, {"media", "00000000"}, {"hash", "000000000"},
+        {"email", "key-check@coursegate.invalid"}, {"notification", 0}};
+    static constexpr const char* paths[] = {
+        "ppv/listbuyers", "ppv/addbuyer", "ppv/updatebuyer", "ppv/deletebuyer"};
+    for (const auto* path : paths) {
+        const auto response = co_await call(path, api_key, nobody, call_deadline);
+        if (!response.has_value() || response->status == 429 || response->status >= 500)
+            co_return course_fault::boomstream_away;
+        const auto got = read(response);
+        if (got.fault == course_fault::wrong_api_key ||
+            (got.fault && !boomstream::is_about_a_parameter(text(got.content, "message"))))
+            co_return course_fault::buyer_calls_refused;
+    }
+    co_return std::nullopt;
 }
 
 async::task<boomstream_file> boomstream_project::find_file(base::secret api_key, std::string title)

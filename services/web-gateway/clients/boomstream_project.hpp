@@ -11,6 +11,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,6 +36,7 @@ struct subscription_list
 {
     std::optional<course_fault> fault{};
     std::vector<std::string> codes{};
+    std::map<std::string, std::string> kinds{}; // by code, where Boomstream says "group" or "single"
 };
 
 struct boomstream_file
@@ -62,6 +64,9 @@ public:
 
     // The videos of a subscription, and whether its codes open one video or all.
     async::task<subscription_view> look(base::secret api_key, std::string subscription);
+
+    // Whether the key may list, add, update and delete buyers. Changes nothing.
+    async::task<std::optional<course_fault>> try_buyer_calls(base::secret api_key);
 
     // The file with this title among the hundred newest of the project's top folder.
     async::task<boomstream_file> find_file(base::secret api_key, std::string title);

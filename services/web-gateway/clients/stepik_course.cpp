@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto call_deadline = 6s; // the author waits, for up to four calls within a request's 30 s
+constexpr auto call_deadline = 6s; // the author waits; a check ends at the first call that fails
 constexpr std::size_t largest_answer = 1024 * 1024;
 constexpr std::size_t most_people = 5; // an e-mail has one owner; more matches are a list to choose from
 
@@ -41,10 +41,27 @@ std::optional<std::int64_t> number_of(const nlohmann::json& j, const char* name)
     return at != j.end() && at->is_number_integer() ? std::optional(at->get<std::int64_t>()) : std::nullopt;
 }
 
-bool is_action_enabled(const nlohmann::json& course, const std::string& action)
+// Null if the course's `actions` have nothing at `path`.
+nlohmann::json action_at(const nlohmann::json& course, const std::string& path)
 {
-    const nlohmann::json::json_pointer enabled("/actions/" + action + "/enabled");
-    return course.contains(enabled) && course.at(enabled) == true;
+    const nlohmann::json::json_pointer pointer("/actions/" + path);
+    return course.contains(pointer) ? course.at(pointer) : nlohmann::json();
+}
+
+// The member `name` if it is an id, or the first of its ids.
+std::optional<std::int64_t> first_id(const nlohmann::json& object, const char* name)
+{
+    const auto ids = object.value(name, nlohmann::json());
+    return !ids.empty() && ids.front().is_number_integer() ? std::optional(ids.front().get<std::int64_t>())
+                                                           : std::nullopt;
+}
+
+// Why a call gave no usable list: `refusal`, unless Stepik is down or busy.
+course_fault fault_of_call(const base::result<http::client_response>& response, course_fault refusal)
+{
+    if (!response.has_value() || response->status >= 500)
+        return course_fault::stepik_away;
+    return response->status == 429 ? course_fault::stepik_busy : refusal;
 }
 
 stepik_course_view read_course(const http::client_response& answer, std::int64_t course_id)
@@ -66,9 +83,11 @@ stepik_course_view read_course(const http::client_response& answer, std::int64_t
         return only(course_fault::stepik_away);
     stepik_course_view out;
     out.title = text_of(course, "title");
-    out.is_managed = is_action_enabled(course, "manage_permissions");
-    if (!is_action_enabled(course, "view_grade_book"))
-        out.faults.push_back(course_fault::grade_book_not_visible);
+    // In a free course, manage_permissions is disabled even for the owner.
+    out.is_managed = action_at(course, "admin_course").is_string() ||
+                     action_at(course, "manage_permissions/enabled") == true;
+    out.needs_plan = action_at(course, "view_grade_book/needs_plan").is_string();
+    out.first_section = first_id(course, "sections");
     out.learners_group = number_of(course, "learners_group");
     if (!out.learners_group)
         out.faults.push_back(course_fault::learners_not_visible);
@@ -94,6 +113,22 @@ std::optional<nlohmann::json> list_of(const base::result<http::client_response>&
     std::erase_if(
         list->get_ref<nlohmann::json::array_t&>(), [](const auto& one) { return !one.is_object(); });
     return std::move(*list);
+}
+
+// The course object's flag is not reliable, so only a request shows whether the grade book can be read.
+std::optional<course_fault> fault_of_grade_book(
+    const base::result<http::client_response>& response, const stepik_course_view& course)
+{
+    if (!response.has_value()) // a page of a large course exceeds our limit, and no refusal does
+        return response.error().code == http::errc::too_large ? std::nullopt
+                                                              : std::optional(course_fault::stepik_away);
+    if (response->status == 403 && course.needs_plan)
+        return course_fault::grade_book_needs_plan;
+    if (response->status == 403)
+        return course.is_managed ? course_fault::grade_book_refused : course_fault::grade_book_not_visible;
+    if (response->status == 429)
+        return course_fault::stepik_busy;
+    return list_of(response, "course-grades") ? std::nullopt : std::optional(course_fault::stepik_away);
 }
 
 } // namespace
@@ -145,7 +180,54 @@ async::task<stepik_course_view> stepik_course::look(stepik_application app)
     const auto answer = co_await get("/api/courses/" + std::to_string(app.course_id), given.token);
     if (!answer.has_value())
         co_return only(course_fault::stepik_away);
-    co_return read_course(*answer, app.course_id);
+    auto view = read_course(*answer, app.course_id);
+    if (!may_be_saved(view.faults, false))
+        co_return view;
+    const auto grades = co_await get(
+        "/api/course-grades?course=" + std::to_string(app.course_id) + "&page_size=1", given.token);
+    if (const auto refusal = fault_of_grade_book(grades, view))
+        view.faults.insert(view.faults.begin(), *refusal);
+    if (!may_be_saved(view.faults, false))
+        co_return view;
+    auto fault = co_await try_lessons(view.first_section, given.token);
+    if (!fault && view.learners_group)
+        fault = co_await try_search(view, given.token);
+    if (fault)
+        view.faults.push_back(*fault);
+    co_return view;
+}
+
+// Follows the section `id` down to its first step, as far as the course has content.
+async::task<std::optional<course_fault>> stepik_course::try_lessons(
+    std::optional<std::int64_t> id, const base::secret& token)
+{
+    static constexpr std::pair<const char*, const char*> levels[] = {
+        {"sections", "units"}, {"units", "lesson"}, {"lessons", "steps"}, {"steps", ""}};
+    for (const auto& [name, child] : levels) {
+        if (!id)
+            break;
+        const auto response =
+            co_await get("/api/" + std::string(name) + "?ids%5B%5D=" + std::to_string(*id), token);
+        if (!response.has_value() && response.error().code == http::errc::too_large)
+            break; // a step with pasted pictures
+        const auto objects = list_of(response, name);
+        if (!objects)
+            co_return fault_of_call(response, course_fault::lessons_refused);
+        id = objects->empty() ? std::nullopt : first_id(objects->front(), child);
+    }
+    co_return std::nullopt;
+}
+
+async::task<std::optional<course_fault>> stepik_course::try_search(
+    const stepik_course_view& view, const base::secret& token)
+{
+    const auto response =
+        co_await get(stepik::path_of_learners(*view.learners_group, "key-check@coursegate.invalid"), token);
+    if (list_of(response, "members"))
+        co_return std::nullopt;
+    // In a free course all students sign in with Stepik, so nobody has to be found.
+    co_return fault_of_call(response,
+        view.needs_plan ? course_fault::learners_not_visible : course_fault::learner_search_refused);
 }
 
 async::task<stepik_people> stepik_course::find(stepik_application app, std::string email)

@@ -27,7 +27,9 @@ struct stepik_course_view
     std::vector<course_fault> faults;
     std::string title;                            // from Stepik; empty if it was not read
     std::optional<std::int64_t> learners_group{}; // nothing: Stepik hides it from the owner
+    bool needs_plan = false;                      // Stepik says that the grade book is part of another plan
     bool is_managed = false; // the application's owner is the owner or an admin of the course
+    std::optional<std::int64_t> first_section{};
 };
 
 struct stepik_person
@@ -65,6 +67,10 @@ private:
     };
     async::task<given_token> token(const stepik_application& app);
     async::task<base::result<http::client_response>> get(std::string path, const base::secret& token);
+    async::task<std::optional<course_fault>> try_lessons(
+        std::optional<std::int64_t> id, const base::secret& token);
+    async::task<std::optional<course_fault>> try_search(
+        const stepik_course_view& view, const base::secret& token);
 
     http::client& web_;
     std::string url_; // https://stepik.org

@@ -207,6 +207,9 @@ TEST_CASE("the first steps lead an author until they are done, or put away")
     s.g.sql(
         "update accounts.users set telegram_id = 5, telegram_proved_at = now() where email = 'boris@example.net'");
     s.g.sql("update fixture.v_course_health set token_state = 'ok'");
+    CHECK(s.boris.get("/admin/courses/5").says("Run the test"));
+    s.g.sql(
+        R"(insert into catalog.probes (course_id, finished_at, verdicts) values (5, now(), '{"B8": "holds"}'))");
     CHECK_FALSE(s.boris.get("/admin/courses/5").says("to go</h2>"));
     s.g.sql("delete from catalog.lesson_media where lesson_id = 503");
     CHECK(s.boris.get("/admin/courses/5").says("1 step to go</h2>"));

@@ -13,11 +13,17 @@ enum class course_fault
     wrong_secret,           // Stepik rejects the application
     course_not_found,       // or not shown to the application's owner
     grade_book_not_visible, // the owner may not see who passed what
+    grade_book_needs_plan,  // a free course: progress is read with students' own tokens
+    grade_book_refused,     // even to an admin of the course, and Stepik names no plan
     learners_not_visible,   // the owner is not shown the list of learners
     boomstream_away,
     boomstream_unclear, // Boomstream answered, but not what we asked
     wrong_api_key,
     subscription_not_found,
+    // The keys are accepted, but a call that the daemons need is not.
+    lessons_refused,
+    learner_search_refused,
+    buyer_calls_refused,
 };
 std::string_view to_string(course_fault f); // public: "wrong_secret"
 
@@ -25,7 +31,7 @@ std::string_view to_string(course_fault f); // public: "wrong_secret"
 enum class fault_weight
 {
     wrong, // what was entered can't work
-    away,  // can't be checked now: an author who is sure may still save
+    away,  // can't be confirmed now: an author who is sure may still save
     note,  // works, and is worth knowing
 };
 fault_weight weight_of(course_fault f);

@@ -3,6 +3,7 @@
 #include "domain/catalog/rules.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/subscription_pages.hpp"
 #include "storage/accounts/roles.hpp"
 #include "storage/accounts/teams.hpp"
 #include "storage/catalog/catalog.hpp"
@@ -243,7 +244,7 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
             words.text(say("Type the client id and the client secret of your Stepik application.")));
         co_return show_connect(g, who, typed, there, wrong, false, 422);
     }
-    const auto tried = co_await try_keys(g.checks, std::move(*keys));
+    const auto tried = co_await try_keys(g.checks, *keys);
     const bool lacks_proof = claims && !tried.is_managed; // being sure does not replace Stepik's word
     if (lacks_proof || !may_be_saved(tried.faults, typed.is_sure)) {
         for (const auto f : tried.faults)
@@ -255,6 +256,10 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
         co_return show_connect(
             g, who, typed, there, wrong, !lacks_proof && may_be_saved(tried.faults, true), 422);
     }
+    if (there.course && !typed.is_sure)
+        wrong = co_await videos_missing_from(g, words, *keys);
+    if (!wrong.empty())
+        co_return show_connect(g, who, typed, there, wrong, true, 422);
     if (!there.course || there.course->title.empty())
         if (!tried.title.empty() && tried.title.size() <= 200)
             wish.title = tried.title;
@@ -264,14 +269,15 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
         if (claims)
             claim_course(tx, g, who, by, done);
         const auto& code = done.course.default_subscription;
-        // Store the kind that Boomstream reports, if no kind is stored for this subscription yet.
-        if (code && !tried.subscription_kind.empty() &&
-            !read_media_world(tx, done.course).kinds.contains(*code))
+        if (code && !tried.subscription_kind.empty())
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);
     };
     wrong.push_back(co_await fault_in(g.pages, who, g.db.transact(save)));
     if (!wrong.front().empty())
         co_return show_connect(g, who, typed, there, wrong, false, 422);
+    if (!may_be_saved(
+            tried.faults, false)) // saved because the author insists: don't claim that the keys work
+        co_return http::response::redirect(path_of_course(typed.course_id) + "?done=settings");
     const bool is_noted = std::find(tried.faults.begin(), tried.faults.end(),
                               course_fault::learners_not_visible) != tried.faults.end();
     co_return http::response::redirect(

@@ -25,16 +25,18 @@ async::task<tried_keys> try_keys(course_checks& checks, course_keys_to_try keys)
     out.is_managed = at_stepik.is_managed;
     if (!keys.boomstream_api_key)
         co_return out;
-    if (!keys.subscription) {
-        const auto fault = co_await checks.boomstream.look(*keys.boomstream_api_key);
-        if (fault)
-            out.faults.push_back(*fault);
-        co_return out;
+    std::optional<course_fault> fault;
+    if (keys.subscription) {
+        auto at_boomstream = co_await checks.boomstream.look(*keys.boomstream_api_key, *keys.subscription);
+        fault = at_boomstream.fault;
+        out.subscription_kind = std::move(at_boomstream.kind);
     }
-    auto at_boomstream = co_await checks.boomstream.look(*keys.boomstream_api_key, *keys.subscription);
-    if (at_boomstream.fault)
-        out.faults.push_back(*at_boomstream.fault);
-    out.subscription_kind = std::move(at_boomstream.kind);
+    else
+        fault = co_await checks.boomstream.look(*keys.boomstream_api_key);
+    if (!fault)
+        fault = co_await checks.boomstream.try_buyer_calls(*keys.boomstream_api_key);
+    if (fault)
+        out.faults.push_back(*fault);
     co_return out;
 }
 
@@ -98,9 +100,25 @@ std::string_view sentence_of(course_fault f)
     case course_fault::grade_book_not_visible:
         return say("The owner of the application may not see this course's grade book. Create the "
                    "application as the author of the course, or let the author give that right.");
+    case course_fault::grade_book_needs_plan:
+        return say(
+            "Stepik shows the grade book only for paid courses or with its Enterprise plan. The course "
+            "works without it: each student signs in with Stepik once, and you see only those students.");
+    case course_fault::grade_book_refused:
+        return say("Stepik refuses the grade book, although the course is yours. Try again in a minute. "
+                   "If you save anyway and the refusal lasts, each student will be asked to connect Stepik.");
     case course_fault::learners_not_visible:
         return say("Stepik does not show the list of learners to the owner of the application, so students "
                    "can't be found by e-mail. Make the owner a member of the course's staff.");
+    case course_fault::lessons_refused:
+        return say("Stepik refuses to show the course's lessons and steps. Create the application as the "
+                   "author of the course.");
+    case course_fault::learner_search_refused:
+        return say("Stepik refuses the search for learners, so students can't be found by email. Check the "
+                   "rights of the application's owner.");
+    case course_fault::buyer_calls_refused:
+        return say("Boomstream accepts the key, but refuses requests about buyers, so no video would open. "
+                   "Ask its support whether your plan includes the PPV API.");
     case course_fault::boomstream_away:
         return say("Boomstream gave no usable answer. Try again in a minute.");
     case course_fault::boomstream_unclear:

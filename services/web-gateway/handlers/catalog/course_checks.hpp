@@ -39,7 +39,7 @@ struct tried_keys
     bool is_managed = false;       // Stepik says that the application's owner manages the course
 };
 
-// Up to four calls that only read; a crash leaves nothing anywhere.
+// Tries each kind of call that the main job needs. None changes anything, so a crash leaves nothing anywhere.
 async::task<tried_keys> try_keys(course_checks& checks, course_keys_to_try keys);
 
 // Lists the videos of these subscriptions at Boomstream. When time runs out, the remaining subscriptions are

@@ -4,8 +4,9 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/first_steps.hpp"
-#include "handlers/catalog/lock_pages.hpp"
+#include "handlers/catalog/probe_pages.hpp"
 #include "handlers/catalog/rule_pages.hpp"
+#include "handlers/catalog/subscription_pages.hpp"
 #include "storage/access.hpp"
 #include "storage/catalog/catalog.hpp"
 #include "storage/catalog/media.hpp"
@@ -63,7 +64,8 @@ struct course_view
     std::optional<provider_health> provider{};
     int leavers = 0;                // with videos open
     std::vector<first_steps> steps; // of this course, while they are shown
-    course_locks locks{};
+    subscription_status subscription{};
+    probe_status last_probe{};
 };
 
 nlohmann::json freshness(const page_words& words, const pages& site, const course_view& v)
@@ -272,8 +274,9 @@ async::task<http::response> show_course(
         v.reading = health_of_course(tx, id);
         v.provider = provider_health_of(tx, id);
         v.leavers = count_leavers(tx, std::vector{id})[id];
+        v.last_probe = probe_status_of(tx, id);
         v.steps = first_steps_in(tx, {id}, who.user_id);
-        v.locks = locks_of(tx, id);
+        v.subscription = subscription_status_of(tx, id);
         return v;
     };
     const auto v = co_await g.db.snapshot(body);
@@ -287,13 +290,19 @@ async::task<http::response> show_course(
     if (v.leavers > 0 && rights_of(who, right::students).sees(id))
         data["left"] = {{"sentence", sentence_of_leavers(words, v.leavers)}, {"path", path_of_leavers(id)}};
     data["problems"] = problems(words, v);
+    if (v.reading && v.reading->grade_book_plan)
+        data["student_tokens"] = {{"plan", *v.reading->grade_book_plan}, {"address", g.addresses.site},
+            {"has_sign_in", g.addresses.has_stepik_sign_in}};
     data["fresh"] = freshness(words, g.pages, v);
     add_structure(data, words, v);
     if (!v.steps.empty() && rights_of(who, right::owner).changes(id))
         data["first_steps"] = first_steps_json(words, g, v.course, v.steps.front(), v.reading);
-    else if (v.locks.exposed > 0 &&
+    else if (v.subscription.needs_author() &&
              rights_of(who, right::course).sees(id)) // hiding the checklist does not hide this
-        data["exposed"] = sentence_of_locks(words, v.locks);
+        data["exposed"] = subscription_summary(words, v.subscription);
+    if (data["first_steps"].is_null() && rights_of(who, right::owner).sees(id))
+        data["probe"] = {
+            {"sentence", probe_sentence(words, v.last_probe)}, {"is_bad", !v.last_probe.summary.is_good()}};
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;
     data["sweep_seconds"] = v.course.sweep_seconds ? std::to_string(*v.course.sweep_seconds) : std::string();

@@ -1,6 +1,7 @@
 #include "handlers/catalog/first_steps.hpp"
 
-#include "handlers/catalog/lock_pages.hpp"
+#include "handlers/catalog/probe_pages.hpp"
+#include "handlers/catalog/subscription_pages.hpp"
 #include "storage/catalog/catalog.hpp"
 
 #include "coursegate/site/page_form.hpp"
@@ -22,6 +23,7 @@ struct one_step
     bool is_done = false;
     bool is_begun = false; // a begun step is less urgent than a step not yet begun
     bool is_grave = false; // shown in red
+    std::string consent{}; // if set, the button posts to `path`, and this says what that does
 };
 
 one_step keys_step(const page_words& words, const course& c, const std::optional<course_health>& reading)
@@ -60,17 +62,31 @@ one_step videos_step(const page_words& words, const std::string& path, const fir
     return out;
 }
 
-one_step locks_step(const page_words& words, const std::string& path, const course_locks& locks)
+one_step subscription_step(
+    const page_words& words, const std::string& path, const subscription_status& status)
 {
     one_step out;
-    out.path = path + "/locks";
-    out.sentence = sentence_of_locks(words, locks);
-    out.is_done = locks.exposed == 0;
-    out.is_grave = !out.is_done;
-    if (locks.has_problem())
-        out.action = say("See what Boomstream says");
-    else if (!locks.is_asked_for)
-        out.action = say("Make the locks");
+    out.path = path + "/subscription";
+    out.sentence = subscription_summary(words, status);
+    out.is_grave = status.needs_author();
+    out.is_done = !out.is_grave;
+    out.action = status.unknown_types.empty() ? say("Set up the subscription") : say("Choose the type");
+    return out;
+}
+
+one_step probe_step(const page_words& words, const std::string& path, const probe_status& status)
+{
+    one_step out;
+    out.path = path + "/probe";
+    out.sentence = probe_sentence(words, status);
+    if (status.is_running)
+        return out;
+    out.is_done = status.summary.is_passed();
+    out.is_grave = !status.summary.is_good();
+    out.action = say("Run the test");
+    out.consent = words.text(
+        say("The test creates two temporary subscriptions at Boomstream, with two of your videos and "
+            "a few test buyers, and then deletes them."));
     return out;
 }
 
@@ -89,6 +105,22 @@ one_step students_step(const page_words& words, const first_steps& s)
     return out;
 }
 
+// In a course without a grade book, importing students shows nothing: each one has to connect Stepik.
+one_step connected_students_step(
+    const page_words& words, const std::string& path, int students, bool has_sign_in)
+{
+    one_step out;
+    out.path = path + "#student-tokens";
+    out.sentence =
+        has_sign_in
+            ? words.text(say("Students who have connected Stepik: {n}"), {{"n", words.number(students)}})
+            : words.text(say("This course needs sign-in with Stepik, which is not set up"));
+    out.action = has_sign_in ? say("Invite students") : say("See how to set it up");
+    out.is_done = has_sign_in && students > 0;
+    out.is_grave = !has_sign_in;
+    return out;
+}
+
 } // namespace
 
 nlohmann::json first_steps_json(const page_words& words, const gateway& g, const course& c,
@@ -98,10 +130,15 @@ nlohmann::json first_steps_json(const page_words& words, const gateway& g, const
     std::vector<one_step> all;
     all.push_back(keys_step(words, c, reading));
     all.push_back(videos_step(words, path, steps));
-    if (steps.with_video > 0)
-        all.push_back(locks_step(words, path, steps.locks));
+    if (steps.with_video > 0 || steps.subscription.needs_author())
+        all.push_back(subscription_step(words, path, steps.subscription));
+    if (c.has_boomstream_key)
+        all.push_back(probe_step(words, path, steps.last_probe));
     all.push_back({words.text(say("A video opens when its lesson is passed")), path + "/rules", {}, true});
-    all.push_back(students_step(words, steps));
+    if (reading && reading->grade_book_plan)
+        all.push_back(connected_students_step(words, path, steps.students, g.addresses.has_stepik_sign_in));
+    else
+        all.push_back(students_step(words, steps));
     if (!g.addresses.telegram_bot.empty())
         all.push_back({words.text(say("The bot tells you when somebody needs you")), "/profile/identities",
             say("Connect Telegram"), steps.has_telegram});
@@ -127,7 +164,8 @@ nlohmann::json first_steps_json(const page_words& words, const gateway& g, const
         one["is_done"] = s->is_done;
         one["is_grave"] = s->is_grave;
         if (waits(*s))
-            one["action"] = {{"words", words.text(s->action)}, {"is_next", s == next}};
+            one["action"] = {
+                {"words", words.text(s->action)}, {"is_next", s == next}, {"consent", s->consent}};
         out["steps"].push_back(std::move(one));
     }
     return out;

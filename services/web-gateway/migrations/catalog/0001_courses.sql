@@ -19,18 +19,19 @@ create table courses (
     end_told timestamptz, -- the end of access that access_ended has told of
     contact text not null default '', -- an e-mail, '@name' at Telegram, or an https address
     steps_away_at timestamptz, -- null: the first steps are shown while one of them is to be done
-    locks_asked_at timestamptz, -- when the author last asked for a subscription per video
+    free_subscription text, -- holds the visitors' buyers of free lessons
     constraint courses_id_positive check (course_id > 0),
     constraint courses_state_known check (state in ('connected', 'paused')),
     constraint courses_source_known check (source in ('environment', 'admin')),
     constraint courses_sweep_sane check (sweep_seconds between 10 and 86400)
 );
 
--- 'group': one code opens every video of the subscription at Boomstream; 'single': it holds one lesson's videos.
+-- 'group': one code opens every video of the subscription at Boomstream; 'single': each code opens one video.
 create table subscriptions (
     course_id bigint not null references courses,
     subscription_code text not null,
-    kind text not null default 'group',
+    kind text, -- null: neither Boomstream nor the author has stated it, and nothing is granted in it
+    check_at timestamptz not null default now(), -- when the type is next read from Boomstream
     set_at timestamptz not null default now(),
     primary key (course_id, subscription_code),
     constraint subscriptions_kind_known check (kind in ('group', 'single'))
@@ -49,6 +50,22 @@ create table lesson_media (
     constraint lesson_media_part_positive check (part >= 1),
     constraint lesson_media_code_form check (boom_media ~ '^[A-Za-z0-9]{8}$')
 );
+
+-- The last result of the first-contact test (libs/probe), and an author's request for the next run.
+create table probes (
+    course_id bigint primary key references courses,
+    due_at timestamptz, -- when an instance may start the requested run; during the run, the end of its lease
+    learner_email text not null default '', -- to test Stepik's search; kept only until the run ends
+    finished_at timestamptz,
+    verdicts jsonb not null default '{}', -- {"S1": "holds", …}
+    report text -- redacted; null after a run of coursegate-ctl, whose report stays a local file
+);
+
+-- A run that did not test an assumption must not erase what an earlier run found.
+create function merged_verdicts(stored jsonb, latest jsonb) returns jsonb language sql immutable as $$
+    select latest || coalesce(jsonb_object_agg(key, value), '{}') from jsonb_each_text(stored)
+    where (value, latest ->> key) in (('holds', 'not_tested'), ('fails', 'not_tested'), ('fails', 'interrupted'))
+$$;
 
 create table access_rules (
     course_id bigint not null references courses,
@@ -133,9 +150,33 @@ create view v_open_faults as
     from accounts.v_faults f left join courses c using (course_id)
     where f.course_id is null or c.state = 'connected';
 
-create view v_lock_wishes as select course_id, locks_asked_at as asked_at from courses where locks_asked_at is not null;
+-- The subscriptions that a course names now, with what its students get through them.
+create view used_subscriptions as
+    select s.course_id, s.subscription_code, s.kind, s.set_at, m.videos, m.lessons
+    from subscriptions s join courses c using (course_id)
+    cross join lateral (select count(*)::int as videos, count(distinct lesson_id)::int as lessons from lesson_media
+        where course_id = s.course_id and coalesce(subscription_code, c.default_subscription) = s.subscription_code) m
+    where m.videos > 0 or s.subscription_code in (c.default_subscription, c.free_subscription);
 
-create view v_free_lesson_wishes as select course_id, lesson_id, asked_at from free_lessons;
+-- The visitors' code is public. So it never goes into a group, nor into a subscription that students use.
+create view v_free_lesson_wishes as
+    select f.course_id, f.lesson_id, f.asked_at, s.subscription_code
+    from free_lessons f join courses c using (course_id)
+    join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_subscription
+    where s.kind = 'single' and s.videos = 0;
+
+-- All faults of web-gateway (libs/faults). Boomstream has a minute to report the type of a subscription.
+create view v_faults as
+    select 'subscription_type' as kind, s.course_id, null::uuid as user_id, s.set_at as since, null::bigint as n,
+           null::bigint as people, s.subscription_code as detail, null::jsonb as reasons
+    from used_subscriptions s join courses c using (course_id)
+    where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_box is not null
+    union all
+    select 'letters', null, null, min(created_at), count(*), null, max(problem), null
+    from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
+    union all
+    select case what when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
+    from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours';
 
 -- A video that the author has taken out of the lesson again leaves no row.
 create view v_uploads as

@@ -36,8 +36,10 @@ std::vector<first_steps> first_steps_in(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& who_looks)
 {
     auto out = db::read_all<first_steps>(tx.exec(select_steps, courses, who_looks, most_students_counted));
-    for (auto& steps : out)
-        steps.locks = locks_of(tx, steps.course_id);
+    for (auto& steps : out) {
+        steps.subscription = subscription_status_of(tx, steps.course_id);
+        steps.last_probe = probe_status_of(tx, steps.course_id);
+    }
     return out;
 }
 

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "domain/names.hpp"
-#include "storage/catalog/locks.hpp"
+#include "storage/catalog/probes.hpp"
+#include "storage/catalog/subscriptions.hpp"
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -23,7 +24,8 @@ struct first_steps
     int students = 0;          // on Stepik
     int with_account = 0;      // students who have an account here
     bool has_telegram = false; // the viewer has linked the bot
-    course_locks locks{};
+    subscription_status subscription{};
+    probe_status last_probe{};
 };
 
 // Covers only those of `courses` whose checklist was not hidden.

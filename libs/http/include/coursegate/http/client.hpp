@@ -6,6 +6,7 @@
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/result.hpp"
 #include "coursegate/http/message.hpp"
+#include "coursegate/http/outbound_proxy.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -57,6 +58,7 @@ struct client_request
     // distinct values, or set client_settings::metrics_host). Empty: the host's. This isolates two upstreams
     // that share one address.
     std::string upstream;
+    http::destination destination = http::destination::external; // selects the proxy
 };
 
 struct client_response
@@ -68,6 +70,14 @@ struct client_response
 
     // Retry-After as a duration, seconds or date form; nullopt without one.
     std::optional<std::chrono::milliseconds> retry_after() const;
+};
+
+// A call of client::send() with its outcome. It holds secrets, and is valid only during on_finished.
+struct finished_call
+{
+    const client_request& request;
+    const base::result<client_response>& response;
+    std::chrono::milliseconds duration; // with retries and redirects
 };
 
 struct client_settings
@@ -89,6 +99,12 @@ struct client_settings
     // those, so a second DNS look-up can't change them.
     bool public_addresses_only = false; // loopback, private, link-local, … networks give not_sent
     std::string metrics_host;           // one metrics label for all hosts; empty: each host's name
+
+    // Unset: default_proxies(). A proxy only carries a tunnel (CONNECT), so TLS is verified end to end. If it
+    // refuses or is down, the result is not_sent, and never a direct connection.
+    std::optional<outbound_proxies> proxies{};
+
+    std::function<void(const finished_call&)> on_finished{}; // called before send() returns
 };
 
 // A response whose body is read as it arrives. The reader sets the pace: unread bytes stay on the connection,
@@ -146,11 +162,13 @@ public:
     async::task<base::result<int>> stream(
         client_request r, std::function<bool(std::string_view chunk)> on_chunk);
 
-    // The state of the host's own circuit, for health messages: "closed", "open" or "trial" (one request may
+    // The state of an external host's own circuit, for health messages: "closed", "open" or "trial" (one request may
     // try).
     std::string circuit_state(const std::string& url) const;
 
 private:
+    async::task<base::result<client_response>> follow_redirects(client_request r);
+
     struct impl;
     std::shared_ptr<impl> impl_;
 };

@@ -1,0 +1,160 @@
+// The checks that add, change and delete buyers. Boomstream may report success for a call that had no effect, so each
+// write is read back from the list and tried in the player.
+#include "boomstream_checks.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/boomstream/moscow_time.hpp"
+
+#include <algorithm>
+
+namespace coursegate::probe {
+namespace {
+
+constexpr int visitors_devices =
+    1'000'000; // what boomstream-grant allows the visitors' buyer of a free lesson
+
+// Boomstream may keep only the day.
+bool has_end(const boomstream::listed_buyer& entry, base::time_point end)
+{
+    return std::chrono::abs(entry.ends_at.value_or(boomstream::never_ends()) - end) <= std::chrono::hours(24);
+}
+
+} // namespace
+
+boomstream_checks::buyer boomstream_checks::new_buyer(
+    const std::string& subscription, std::size_t video) const
+{
+    return {.api_key = key_,
+        .subscription = subscription,
+        .media = s_.given.videos[video],
+        .email = "probe-" + base::to_hex(base::random_bytes(4)) + "@coursegate.invalid",
+        .hash = base::secret(base::random_digits(9)),
+        .ends_at = boomstream::never_ends()};
+}
+
+// The list's entries with this buyer's code; nullopt if the list can't be read.
+async::task<std::optional<boomstream_checks::buyers>> boomstream_checks::entries_of(const buyer& b)
+{
+    auto listed = co_await client_.list(key_, b.subscription);
+    if (!s_.succeeded("B4", listed))
+        co_return std::nullopt;
+    std::erase_if(*listed, [&](const auto& entry) { return entry.hash != b.hash; });
+    co_return std::move(*listed);
+}
+
+// Like boomstream-grant, this allows devices to a buyer who starts with none.
+async::task<bool> boomstream_checks::add(std::string_view id, const buyer& b)
+{
+    const auto added = co_await client_.grant(b);
+    if (!s_.succeeded(id, added))
+        co_return false;
+    if (added->activations_left == 0) {
+        auto with_devices = b;
+        with_devices.activations = 20;
+        s_.succeeded("B13", co_await client_.extend(with_devices));
+    }
+    co_return true;
+}
+
+async::task<void> boomstream_checks::check_buyers()
+{
+    const auto b = new_buyer(a_, 0);
+    if (!co_await add("B3", b))
+        co_return;
+    s_.note("B3", verdict::holds);
+    co_await check_lists(a_);
+    co_await check_lock(b);
+    co_await check_repeat(b);
+    co_await check_devices(b);
+    co_await check_end(b);
+    co_await check_deletion(b);
+    co_await check_code_per_video();
+    co_await check_shared_code();
+}
+
+async::task<void> boomstream_checks::check_repeat(const buyer& b)
+{
+    const auto before = co_await client_.list(key_, a_);
+    const bool is_listed =
+        s_.succeeded("B4", before) &&
+        s_.expect("B4", !before->empty() && before->front().email == b.email, "The list lacks a new buyer.");
+    if (is_listed)
+        s_.expect("B3", before->front().hash == b.hash && has_end(before->front(), b.ends_at),
+            "The buyer is listed with another code or end.");
+    if (!co_await add("B6", b) || !is_listed)
+        co_return;
+    const auto after = co_await client_.list(key_, a_);
+    if (s_.succeeded("B4", after))
+        s_.expect("B6", after->size() == before->size(), "The repeated call changed the number of buyers.");
+}
+
+async::task<void> boomstream_checks::check_devices(buyer b)
+{
+    s_.succeeded("B13", co_await client_.activations(b));
+    b.activations = visitors_devices;
+    if (!s_.succeeded("B13", co_await client_.extend(b)))
+        co_return;
+    if (const auto entries = co_await entries_of(b); entries && !entries->empty())
+        s_.expect("B13", entries->front().activations_left == b.activations,
+            "Recovery is not the number that was sent.");
+}
+
+async::task<void> boomstream_checks::check_end(buyer b)
+{
+    for (const bool is_open : {false, true}) {
+        b.ends_at = is_open ? boomstream::never_ends() : base::now() - std::chrono::days(3);
+        if (!s_.succeeded("B6", co_await client_.extend(b)))
+            co_return;
+        if (const auto entries = co_await entries_of(b); entries && !entries->empty())
+            s_.expect(
+                "B6", has_end(entries->front(), b.ends_at), "The list shows another end than the one sent.");
+        co_await expect_playback("B6", b, is_open,
+            is_open ? "The video stays locked after access was extended."
+                    : "The video plays after the end of access.");
+    }
+}
+
+async::task<void> boomstream_checks::check_deletion(const buyer& b)
+{
+    if (!s_.succeeded("B7", co_await client_.revoke(key_, b.subscription, b.hash)))
+        co_return;
+    if (const auto entries = co_await entries_of(b); entries && !entries->empty())
+        s_.note("B7", verdict::fails, "A deleted buyer is still listed.");
+    co_await expect_playback("B7", b, false, "The code of a deleted buyer still plays.");
+    s_.succeeded("B7", co_await client_.revoke(key_, b.subscription, b.hash));
+}
+
+async::task<void> boomstream_checks::check_code_per_video()
+{
+    const auto first = new_buyer(b_, 0);
+    if (!co_await add("B3", first))
+        co_return;
+    auto trespasser = first;
+    trespasser.media = s_.given.videos[1];
+    co_await expect_playback(
+        "B11", first, true, "A code does not open a video that another subscription has, too.");
+    co_await expect_playback("B11", trespasser, false, "A code opens another video of the subscription.");
+
+    auto second = new_buyer(b_, 1);
+    second.email = first.email;
+    if (!co_await add("B10", second))
+        co_return;
+    if (const auto entries = co_await entries_of(first))
+        s_.expect("B10", !entries->empty(), "The second code replaced the first.");
+    co_await expect_playback("B10", second, true, "The second code of an address does not play.");
+}
+
+async::task<void> boomstream_checks::check_shared_code()
+{
+    const auto in_a = new_buyer(a_, 0);
+    auto in_b = in_a;
+    in_b.subscription = b_;
+    in_b.media = s_.given.videos[1];
+    if (!co_await add("B3", in_a) || !co_await add("B2", in_b))
+        co_return;
+    if (const auto entries = co_await entries_of(in_a); entries && entries->empty())
+        s_.note("B2", verdict::fails, "The code has left its first subscription.");
+    co_await expect_playback("B2", in_b, true, "The code does not play in its second subscription.");
+}
+
+} // namespace coursegate::probe

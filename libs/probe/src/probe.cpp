@@ -1,0 +1,40 @@
+#include "coursegate/probe/probe.hpp"
+
+#include "boomstream_checks.hpp"
+#include "stepik_checks.hpp"
+
+namespace coursegate::probe {
+namespace {
+
+async::task<void> until_interrupted(session& s, char service, async::task<void> checks)
+{
+    try {
+        s.stop_if_cancelled();
+        co_await std::move(checks);
+    }
+    catch (const interruption& why) {
+        s.note_interruption(service, why);
+    }
+}
+
+} // namespace
+
+async::task<result> run(settings s)
+{
+    const auto ex = co_await async::this_executor();
+    session current{ex, std::move(s)};
+    if (!current.given.ask)
+        current.skip({"S2", "S6", "S7", "S8", "B9"}, "It needs a person: run coursegate-ctl probe --person.");
+
+    stepik_checks at_stepik{ex, current};
+    co_await until_interrupted(current, 'S', at_stepik.run());
+    if (current.was_rate_limited())
+        current.note("S4", verdict::fails, "Stepik responded with HTTP 429.");
+
+    boomstream_checks at_boomstream{current};
+    co_await until_interrupted(current, 'B', at_boomstream.run());
+    co_await at_boomstream.clean_up();
+    co_return current.finish();
+}
+
+} // namespace coursegate::probe

@@ -1,0 +1,161 @@
+#include "session.hpp"
+
+#include "allowlist.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+
+namespace coursegate::probe {
+
+session::session(async::executor ex, settings s)
+    : given(std::move(s)), web(std::move(ex), recording(given.web))
+{
+    for (const auto& value :
+        {given.client_id, given.client_secret.expose(), given.api_key.expose(), given.subscription,
+            given.learner_email, given.sign_in_client_id, given.sign_in_client_secret.expose()})
+        redactor_.hide(value);
+    for (const auto& video : given.videos)
+        redactor_.hide(video);
+}
+
+http::client_settings session::recording(http::client_settings s)
+{
+    s.circuit_after = std::numeric_limits<int>::max(); // an open circuit would prevent the clean-up
+    s.on_finished = [this](const http::finished_call& call) {
+        calls_.push_back(redactor_.describe(call));
+        calls_.back()["call"] = calls_.size();
+    };
+    return s;
+}
+
+void session::note(std::string_view id, verdict v, std::string detail, source from)
+{
+    observations_.push_back({id, v, std::move(detail), from});
+}
+
+void session::skip(std::initializer_list<std::string_view> ids, const std::string& detail)
+{
+    for (const auto id : ids)
+        note(id, verdict::not_tested, detail);
+}
+
+bool session::expect(std::string_view id, bool condition, std::string detail, source from)
+{
+    note(id, condition ? verdict::holds : verdict::fails, condition ? "" : std::move(detail), from);
+    return condition;
+}
+
+std::string session::last_call() const
+{
+    const auto& call = calls_.back();
+    const int status = call["status"];
+    auto outcome = status == 0 ? "no response" : fmt::format("HTTP {}", status);
+    for (const auto& member : call["response"].items())
+        if (is_message_field(member.key()) && member.value().is_string())
+            outcome += ", " + member.value().dump();
+    if (outcome == "HTTP 200")
+        outcome += ", but not the expected content";
+    return fmt::format(
+        "Call {}, {} {}: {}.", calls_.size(), call.value("method", ""), call.value("path", ""), outcome);
+}
+
+int session::last_list_length(const std::string& field) const
+{
+    const nlohmann::json::json_pointer length("/response/" + field + "/<length>");
+    return calls_.back().value(length, 0);
+}
+
+bool session::was_rate_limited() const
+{
+    return std::any_of(calls_.begin(), calls_.end(), [](const auto& call) { return call["status"] == 429; });
+}
+
+bool session::is_unavailable() const
+{
+    const int status = calls_.back()["status"];
+    return status == 0 || status == 408 || status == 429 || status >= 500;
+}
+
+void session::stop_if_unavailable(std::string_view id)
+{
+    if (!is_unavailable())
+        return;
+    note(id, verdict::interrupted, last_call());
+    throw interruption("An earlier call got no usable response.");
+}
+
+void session::note_failed_call(std::string_view id)
+{
+    stop_if_unavailable(id);
+    note(id, verdict::fails, last_call());
+}
+
+void session::note_interruption(char service, const interruption& why)
+{
+    for (const auto& a : assumptions())
+        if (a.id.front() == service && std::ranges::count(observations_, a.id, &observation::id) == 0)
+            note(a.id, verdict::interrupted, why.what());
+}
+
+void session::stop_if_cancelled() const
+{
+    if (given.is_cancelled())
+        throw interruption("The run was cancelled.");
+}
+
+std::string session::ask(const std::string& question) const
+{
+    stop_if_cancelled();
+    const auto reply = given.ask(question);
+    stop_if_cancelled();
+    return std::string(base::trimmed(reply));
+}
+
+bool session::confirm(const std::string& question) const
+{
+    for (;;) {
+        const auto reply = base::lowered(ask(question + " (yes/no)"));
+        if (reply == "y" || reply == "yes" || reply == "n" || reply == "no")
+            return reply.front() == 'y';
+    }
+}
+
+session::observation session::conclusion(std::string_view id) const
+{
+    const bool has_person = std::ranges::any_of(
+        observations_, [&](const auto& o) { return o.id == id && o.from == source::person; });
+    observation out{id};
+    for (const auto& o : observations_) {
+        if (o.id != id || (has_person && o.from == source::player_config))
+            continue;
+        if (o.found > out.found || (o.found == out.found && out.detail.empty()))
+            out = o;
+    }
+    if (out.found == verdict::not_tested && out.detail.empty())
+        out.detail = "It depends on an assumption that does not hold.";
+    return out;
+}
+
+result session::finish() const
+{
+    result out;
+    nlohmann::json report;
+    report["about"] = {{"program", "Coursegate"}, {"version", COURSEGATE_VERSION}};
+    for (const auto& a : assumptions()) {
+        const auto o = conclusion(a.id);
+        out.summary.verdicts.emplace(a.id, o.found);
+        out.details.emplace(a.id, o.detail);
+        report["assumptions"].push_back(
+            {{"id", a.id}, {"claim", a.claim}, {"verdict", to_string(o.found)}, {"detail", o.detail}});
+    }
+    report["calls"] = calls_;
+    out.report = report.dump(1) + "\n";
+    return out;
+}
+
+} // namespace coursegate::probe

@@ -1,0 +1,233 @@
+#include "stepik_checks.hpp"
+
+#include "coursegate/stepik/email_match.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace coursegate::probe {
+namespace {
+
+std::set<std::int64_t> users_of(const stepik::grades_page& page)
+{
+    std::set<std::int64_t> out;
+    for (const auto& row : page.rows)
+        out.insert(row.user);
+    return out;
+}
+
+// In whole seconds, because Stepik sends some times without a fraction.
+std::vector<base::time_point> visits_of(const stepik::grades_page& page)
+{
+    std::vector<base::time_point> out;
+    for (const auto& row : page.rows)
+        if (row.last_viewed)
+            out.push_back(std::chrono::floor<std::chrono::seconds>(*row.last_viewed));
+    return out;
+}
+
+} // namespace
+
+async::task<base::result<budget::permit>> local_budget::enter(budget::lane_number)
+{
+    using namespace std::chrono;
+    const auto wait = duration_cast<microseconds>(next_call_ - steady_clock::now());
+    if (wait > seconds(15))
+        co_return base::fail(budget::errc::quiet, "Stepik asked for a long pause");
+    if (wait.count() > 0)
+        co_await async::sleep_for(wait);
+    session_.stop_if_cancelled();
+    const duration<double> interval(1 / session_.given.stepik_calls_per_second);
+    next_call_ = steady_clock::now() + duration_cast<microseconds>(interval);
+    co_return budget::permit();
+}
+
+async::task<void> local_budget::pause(std::chrono::milliseconds d)
+{
+    next_call_ = std::chrono::steady_clock::now() + d;
+    co_return;
+}
+
+stepik_checks::stepik_checks(async::executor ex, session& s)
+    : s_(s), budget_(s),
+      client_(std::move(ex), s.web, budget_, {.url = s.given.stepik_url}), app_{s.given.course_id,
+                                                                               s.given.client_id,
+                                                                               s.given.client_secret}
+{}
+
+async::task<void> stepik_checks::run()
+{
+    if (!co_await read_structure())
+        co_return;
+    co_await check_grade_book();
+    co_await check_search();
+    if (s_.given.ask) {
+        co_await check_sign_in();
+        co_await check_pass_delay();
+    }
+    co_await check_joining_date();
+}
+
+async::task<bool> stepik_checks::read_structure()
+{
+    const auto course = co_await client_.course(app_);
+    if (!s_.succeeded("S0", course))
+        co_return false;
+    learners_group_ = course->learners_group;
+    may_use_tokens_ = !course->needed_plan.empty() || course->is_admin;
+    const auto sections = co_await client_.sections(app_, course->sections);
+    if (!s_.succeeded("S0", sections))
+        co_return false;
+    ids next;
+    for (const auto& section : sections->items)
+        next.insert(next.end(), section.units.begin(), section.units.end());
+    const auto units = co_await client_.units(app_, std::exchange(next, {}));
+    if (!s_.succeeded("S0", units))
+        co_return false;
+    for (const auto& unit : units->items)
+        next.push_back(unit.lesson);
+    const auto lessons = co_await client_.lessons(app_, std::exchange(next, {}));
+    if (!s_.succeeded("S0", lessons))
+        co_return false;
+    for (const auto& lesson : lessons->items)
+        next.insert(next.end(), lesson.steps.begin(), lesson.steps.end());
+    const auto steps = co_await client_.steps(app_, std::move(next));
+    if (!s_.succeeded("S0", steps))
+        co_return false;
+    for (const auto& step : steps->items)
+        if (stepik::is_theory(step.block))
+            theory_.insert(step.id);
+        else
+            tasks_.push_back(step.id);
+    if (steps->items.empty())
+        s_.stop_if_unavailable("S0"); // the client reports objects behind a 5xx as missing
+    co_return s_.expect("S0", !steps->items.empty(), "Stepik shows no step of the course.");
+}
+
+async::task<void> stepik_checks::check_grade_book()
+{
+    const auto first = co_await client_.grades_page(app_, 1);
+    has_grade_book_ = s_.succeeded("S1", first);
+    if (!has_grade_book_) {
+        // stepik-sync falls back on the students' tokens only if missing rights can't be the reason.
+        if (first.error().code != stepik::stepik_errc::forbidden || !may_use_tokens_)
+            s_.note("S0", verdict::fails, "The grade book can't be read, and the plan is not the reason.");
+        co_return;
+    }
+    s_.note("S1", verdict::holds);
+    check_tasks(first->page);
+    if (first->page.rows.empty()) {
+        s_.skip({"S4", "S10", "S11"}, "The grade book is empty.");
+        co_return;
+    }
+    any_learner_ = first->page.rows.back().user;
+    const auto one = co_await client_.grades_of(app_, *any_learner_);
+    if (s_.succeeded("S11", one))
+        s_.expect("S11", users_of(one->page) == std::set{*any_learner_}, "The response is not that one row.");
+    co_await check_paging(first->page);
+    co_await check_order();
+}
+
+void stepik_checks::check_tasks(const stepik::grades_page& page)
+{
+    if (page.malformed > 0)
+        s_.note("S3", verdict::fails, "A row can't be parsed: " + page.complaint + ".");
+    s_.skip({"S3"}, "No learner on the first page has opened the course.");
+    // The row of somebody who left long ago may lack the newest tasks.
+    const auto row = std::ranges::max_element(
+        page.rows, {}, [](const auto& r) { return std::pair(r.results.size() > 2, r.last_viewed); });
+    if (row == page.rows.end())
+        return;
+    const auto results = stepik::parse_results(row->results);
+    if (!s_.succeeded("S3", results) || results->steps.empty())
+        return;
+    std::set<std::int64_t> missing(tasks_.begin(), tasks_.end());
+    std::size_t theory = 0;
+    for (const auto& step : results->steps) {
+        missing.erase(step.step_id);
+        theory += theory_.count(step.step_id);
+    }
+    s_.expect("S3", missing.empty() && theory == 0 && results->malformed == 0,
+        fmt::format("Tasks missing: {} of {}. Theory steps listed: {}. Unreadable results: {}.",
+            missing.size(), tasks_.size(), theory, results->malformed));
+}
+
+async::task<void> stepik_checks::check_paging(const stepik::grades_page& first)
+{
+    if (!first.has_next) {
+        s_.skip({"S4"}, "The grade book has only one page.");
+        co_return;
+    }
+    std::vector<std::set<std::int64_t>> pages{users_of(first)};
+    for (const int number : {2, 1, 2}) {
+        const auto next = co_await client_.grades_page(app_, number);
+        if (!s_.succeeded("S4", next))
+            co_return;
+        pages.push_back(users_of(next->page));
+    }
+    const bool overlap = std::ranges::any_of(pages[1], [&](auto user) { return pages[0].contains(user); });
+    s_.expect("S4", !overlap && pages[0] == pages[2] && pages[1] == pages[3],
+        "The first two pages overlap, or changed between two readings.");
+}
+
+// Reads both directions, because the default order may happen to be one of them.
+async::task<void> stepik_checks::check_order()
+{
+    const auto newest = co_await client_.grades_page(app_, 1, "-last_viewed");
+    if (!s_.succeeded("S10", newest))
+        co_return;
+    const auto oldest = co_await client_.grades_page(app_, 1, "last_viewed");
+    if (!s_.succeeded("S10", oldest))
+        co_return;
+    const auto falling = visits_of(newest->page);
+    if (std::set(falling.begin(), falling.end()).size() < 2)
+        s_.skip({"S10"}, "The first page has fewer than two different times.");
+    else
+        s_.expect("S10",
+            std::is_sorted(falling.rbegin(), falling.rend()) &&
+                std::ranges::is_sorted(visits_of(oldest->page)),
+            "The rows are not sorted by last_viewed.");
+}
+
+async::task<void> stepik_checks::check_search()
+{
+    const auto& email = s_.given.learner_email;
+    if (!learners_group_) {
+        for (const auto* id : {"S5", "S9"})
+            s_.note(
+                id, verdict::fails, "Stepik does not show the course's learners to the application's owner.");
+        co_return;
+    }
+    if (email.empty()) {
+        s_.skip({"S5"}, "It needs the address of a learner.");
+        co_return;
+    }
+    const auto whole = co_await client_.learners_by_email(app_, *learners_group_, email);
+    if (!s_.succeeded("S5", whole) ||
+        !s_.expect(
+            "S5", whole->size() == 1, fmt::format("The learner's address finds {} people.", whole->size())))
+        co_return;
+    test_learner_ = whole->front();
+    for (const auto& part : stepik::control_searches(email)) {
+        const auto found = co_await client_.learners_by_email(app_, *learners_group_, part);
+        if (s_.succeeded("S5", found))
+            s_.expect("S5", !stepik::shows_partial_matching(*found, *test_learner_),
+                "A part of the address finds the learner, too.");
+    }
+}
+
+async::task<void> stepik_checks::check_joining_date()
+{
+    const auto learner = test_learner_ ? test_learner_ : any_learner_;
+    if (!learners_group_ || !learner) {
+        s_.skip({"S9"}, "It needs the address of a learner.");
+        co_return;
+    }
+    const auto date = co_await client_.joining_date(app_, *learners_group_, *learner, stepik::lane::urgent);
+    if (s_.succeeded("S9", date))
+        s_.expect("S9", date->has_value() && s_.last_list_length("members") == 1,
+            "The response is not that one learner with a date.");
+}
+
+} // namespace coursegate::probe

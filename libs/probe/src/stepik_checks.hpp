@@ -1,0 +1,68 @@
+// The assumptions about Stepik. Nothing here changes a course.
+#pragma once
+
+#include "session.hpp"
+
+#include "coursegate/stepik/stepik_client.hpp"
+
+#include <optional>
+#include <set>
+
+namespace coursegate::probe {
+
+// Spaces out the calls of one run. The daemons' shared budget would need the database.
+class local_budget final : public budget::entrance
+{
+public:
+    explicit local_budget(const session& s) : session_(s) {}
+
+    async::task<base::result<budget::permit>> enter(budget::lane_number) override;
+    async::task<void> pause(std::chrono::milliseconds d) override;
+
+private:
+    const session& session_;
+    std::chrono::steady_clock::time_point next_call_{};
+};
+
+class stepik_checks
+{
+public:
+    stepik_checks(async::executor ex, session& s);
+
+    async::task<void> run(); // throws `interruption`
+
+private:
+    using ids = std::vector<std::int64_t>;
+
+    // With the author's application: stepik_checks.cpp
+    async::task<bool> read_structure();
+    async::task<void> check_grade_book();
+    void check_tasks(const stepik::grades_page& page);
+    async::task<void> check_paging(const stepik::grades_page& first);
+    async::task<void> check_order();
+    async::task<void> check_search();
+    async::task<void> check_joining_date();
+
+    // With a person: learner_checks.cpp
+    async::task<void> check_sign_in();
+    async::task<void> check_refresh(base::secret refresh_token);
+    async::task<std::optional<ids>> passed_by_token();
+    async::task<std::optional<ids>> passed_tasks();
+    async::task<void> check_pass_delay();
+
+    session& s_;
+    local_budget budget_;
+    stepik::stepik_client client_;
+    stepik::application app_;
+
+    std::optional<std::int64_t> learners_group_;
+    ids tasks_;
+    std::set<std::int64_t> theory_;
+    bool may_use_tokens_ = false;
+    bool has_grade_book_ = false;
+    std::optional<std::int64_t> any_learner_;  // from the grade book
+    std::optional<std::int64_t> test_learner_; // found by address, or signed in
+    std::optional<stepik::student_access> learner_access_;
+};
+
+} // namespace coursegate::probe

@@ -1,0 +1,198 @@
+// probe: the first-contact test of libs/probe at the terminal. It needs no installation.
+#include "commands/command.hpp"
+#include "commands/prompt.hpp"
+
+#include "storage/probe_results.hpp"
+
+#include "coursegate/input/address.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/input/email.hpp"
+#include "coursegate/probe/probe.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
+#include <fmt/format.h>
+
+#include <unistd.h>
+
+#include <atomic>
+#include <csignal>
+#include <fstream>
+
+namespace coursegate::ctl {
+namespace {
+
+std::atomic<bool> is_probe_cancelled = false;
+
+// The first signal lets the probe clean up, and the second ends the process. Without SA_RESTART, a signal also ends
+// the wait for a reply.
+void cancel_on_signals()
+{
+    struct sigaction action = {};
+    action.sa_handler = [](int) { is_probe_cancelled = true; };
+    action.sa_flags = static_cast<int>(SA_RESETHAND);
+    for (const int number : {SIGINT, SIGTERM, SIGHUP})
+        ::sigaction(number, &action, nullptr);
+}
+
+std::string ask_or_cancel(const std::string& question)
+{
+    try {
+        return ask("\n" + question, "");
+    }
+    catch (const std::runtime_error&) {
+        is_probe_cancelled = true;
+        return {};
+    }
+}
+
+// Keys come from the environment, because other users of the machine can read a command line.
+probe::settings read_probe_settings(runtime::environment& env, const arguments& args)
+{
+    probe::settings s;
+    s.stepik_url = env.url("STEPIK_URL", "address of Stepik", "https://stepik.org");
+    s.boomstream_url = env.url("BOOMSTREAM_URL", "address of Boomstream", "https://boomstream.com");
+    s.player_url = env.url("BOOMSTREAM_PLAY_URL", "address of the player", "https://play.boomstream.com");
+    s.site_url = env.url("APP_URL", "address of the site", "");
+    s.stepik_calls_per_second =
+        env.number("STEPIK_REQUESTS_PER_SECOND", "calls to Stepik per second", 0.1, 100'000, 2);
+    s.client_id = env.text("STEPIK_CLIENT_ID", "the course's Stepik application: client id", "");
+    s.client_secret = env.secret("STEPIK_CLIENT_SECRET", "its client secret", false);
+    s.api_key = env.secret("BOOMSTREAM_API_KEY", "API key of the Boomstream project", false);
+    s.subscription = env.text("BOOMSTREAM_SUBSCRIPTION", "the course's subscription", "");
+    s.sign_in_client_id = env.text("STEPIK_LOGIN_CLIENT_ID", "the sign-in application: client id", "");
+    s.sign_in_client_secret = env.secret("STEPIK_LOGIN_CLIENT_SECRET", "its client secret", false);
+    s.course_id = args.number("--course", 0, 1);
+    s.learner_email = args.value("--learner");
+    s.videos = args.values("--video");
+    s.may_write = args.has("--yes");
+    s.max_pass_delay = std::chrono::seconds(
+        std::min<std::int64_t>(args.number("--max-delay", s.max_pass_delay.count(), 1), 3600));
+    s.is_cancelled = [] { return is_probe_cancelled.load(); };
+    if (args.has("--person"))
+        s.ask = ask_or_cancel;
+    return s;
+}
+
+void ask_for_missing(probe::settings& s)
+{
+    const auto reply = [](const std::string& question) { return input::plain(ask(question, "")); };
+    if (s.course_id == 0)
+        s.course_id = arguments({"--course", reply("The course's number at Stepik")}, {"--course"}, {})
+                          .number("--course", 0, 1);
+    if (s.client_id.empty())
+        s.client_id = reply("Client id of its Stepik application");
+    if (s.client_secret.empty())
+        s.client_secret = base::secret(reply("Client secret"));
+    if (s.api_key.empty())
+        s.api_key = base::secret(reply("API key of its Boomstream project"));
+    if (s.learner_email.empty())
+        s.learner_email = reply("Email of a test learner who is enrolled in the course; empty: none");
+    while (s.videos.size() < 2) {
+        auto video = reply(fmt::format("Code of spare video {} of 2; empty: only read", s.videos.size() + 1));
+        if (video.empty()) {
+            s.videos.clear();
+            return;
+        }
+        s.videos.push_back(std::move(video));
+    }
+    s.may_write =
+        reply("The probe will create two subscriptions named CG-test-… with these videos and a few test\n"
+              "buyers, and delete them again. Meanwhile the videos need a code. Type yes to allow this") ==
+        "yes";
+}
+
+void validate(probe::settings& s)
+{
+    if (s.course_id == 0)
+        throw usage_error("--course is missing");
+    for (const auto& [name, is_missing] : {std::pair{"STEPIK_CLIENT_ID", s.client_id.empty()},
+             {"STEPIK_CLIENT_SECRET", s.client_secret.empty()}, {"BOOMSTREAM_API_KEY", s.api_key.empty()}})
+        if (is_missing)
+            throw usage_error(fmt::format("{} is missing", name));
+    for (auto& video : s.videos) {
+        const auto code = input::media_code_in(video).value;
+        if (!code.has_value())
+            throw usage_error("--video takes a video's code of 8 letters and digits, or its link");
+        video = *code;
+    }
+    if ((s.may_write || !s.videos.empty()) && (s.videos.size() != 2 || s.videos[0] == s.videos[1]))
+        throw usage_error("--video is needed twice, with two different videos");
+    if (s.learner_email.empty())
+        return;
+    const auto email = input::email_in(s.learner_email).value;
+    if (!email.has_value())
+        throw usage_error("--learner takes an email address");
+    s.learner_email = *email;
+}
+
+void print_verdicts(const probe::result& found)
+{
+    using probe::verdict;
+    for (const auto& a : probe::assumptions()) {
+        const auto v = found.summary.of(a.id);
+        const auto* word = v == verdict::holds ? "holds" : v == verdict::fails ? "fails" : "not tested";
+        auto line = fmt::format("{:<4}{:<11} {}", a.id, word, a.claim);
+        if (const auto& detail = found.details.find(a.id)->second; !detail.empty())
+            line += " [" + detail + "]";
+        fmt::print("{}{}\n", line, v == verdict::fails ? fmt::format(" {}", a.advice) : "");
+    }
+    fmt::print("\n{}\n", line_of(found.summary));
+}
+
+// An installation is optional, so its absence or outage does not fail the command.
+void record_verdicts(const base::secret& database_url, std::int64_t course_id, const probe::summary& summary)
+{
+    if (database_url.empty() || is_probe_cancelled)
+        return;
+    db::settings owner;
+    owner.url = database_url;
+    owner.application_name = "coursegate-ctl";
+    try {
+        db::session session{owner};
+        if (save_probe_result(session, course_id, summary))
+            fmt::print("doctor and the course's page now show this result.\n");
+    }
+    catch (const std::exception& e) {
+        fmt::print("The result was not saved for doctor and the course's page: {}\n", e.what());
+    }
+}
+
+} // namespace
+
+int run_probe(runtime::environment& env, const std::vector<std::string>& words)
+{
+    const arguments args{
+        words, {"--course", "--video", "--learner", "--max-delay", "--report"}, {"--yes", "--person"}};
+    if (!args.positional().empty())
+        throw usage_error("takes options only");
+    auto s = read_probe_settings(env, args);
+    const auto database_url = env.secret("MIGRATE_DATABASE_URL", "owner of the database", false);
+    env.finish();
+    if (::isatty(STDIN_FILENO) != 0 && !args.has("--yes"))
+        ask_for_missing(s);
+    validate(s);
+    const auto path = args.value("--report", "coursegate-probe.json");
+    std::ofstream report(path);
+    if (!report)
+        throw usage_error("--report: " + path + " can't be written");
+
+    cancel_on_signals();
+    fmt::print("Testing course {}. This takes about a minute; Ctrl-C cleans up and stops.\n", s.course_id);
+    std::fflush(stdout);
+    boost::asio::io_context loop;
+    auto running = boost::asio::co_spawn(loop, probe::run(s), boost::asio::use_future);
+    loop.run();
+    const auto found = running.get();
+
+    fmt::print("\n");
+    print_verdicts(found);
+    if (!(report << found.report << std::flush))
+        throw std::runtime_error(path + " can't be written");
+    fmt::print("The redacted report is in {}. It was not sent anywhere.\n", path);
+    record_verdicts(database_url, s.course_id, found.summary);
+    return found.summary.is_good() && !is_probe_cancelled ? 0 : 3; // the same code as `doctor`
+}
+
+} // namespace coursegate::ctl

@@ -1,0 +1,21 @@
+#include "commands/prompt.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <iostream>
+#include <stdexcept>
+
+namespace coursegate::ctl {
+
+std::string ask(const std::string& question, const std::string& otherwise)
+{
+    fmt::print("{}{}: ", question, otherwise.empty() ? "" : " [" + otherwise + "]");
+    std::fflush(stdout);
+    std::string line;
+    if (!std::getline(std::cin, line))
+        throw std::runtime_error("no answer: nothing more is changed");
+    return line.empty() ? otherwise : line;
+}
+
+} // namespace coursegate::ctl

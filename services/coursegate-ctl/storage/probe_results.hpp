@@ -1,0 +1,30 @@
+// catalog.probes: the last result of the probe for each connected course.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/probe/assumptions.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::ctl {
+
+struct probe_result
+{
+    std::int64_t course_id = 0;
+    std::optional<base::time_point> finished_at; // nullopt: the probe has never run
+    probe::summary summary;
+};
+
+// Both throw db::unavailable.
+std::vector<probe_result> read_probe_results(db::session& owner);
+// False: the course is not connected.
+bool save_probe_result(db::session& owner, std::int64_t course_id, const probe::summary& summary);
+
+// "20 hold, 1 failed (S10), 5 not tested"
+std::string line_of(const probe::summary& summary);
+
+} // namespace coursegate::ctl
