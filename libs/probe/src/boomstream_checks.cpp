@@ -34,8 +34,10 @@ async::task<void> boomstream_checks::run()
     else if (std::ranges::any_of(*all, [](const auto& one) { return one.name.empty(); }))
         s_.note("B5", verdict::fails,
             "The list has no names. Nothing was created, because it could not be found again.");
-    else if (co_await create_subscriptions() && co_await add_videos())
-        co_await check_buyers();
+    else if (co_await create_subscriptions()) {
+        if (co_await add_videos())
+            co_await check_buyers();
+    }
     if (given.ask)
         co_await check_site();
 }

@@ -150,7 +150,9 @@ async::task<void> boomstream_checks::check_shared_code()
     auto in_b = in_a;
     in_b.subscription = b_;
     in_b.media = s_.given.videos[1];
-    if (!co_await add("B3", in_a) || !co_await add("B2", in_b))
+    if (!co_await add("B3", in_a))
+        co_return;
+    if (!co_await add("B2", in_b))
         co_return;
     if (const auto entries = co_await entries_of(in_a); entries && entries->empty())
         s_.note("B2", verdict::fails, "The code has left its first subscription.");
