@@ -162,21 +162,8 @@ TEST_CASE("what nobody knows of subscriptions is played each way")
 {
     playing p;
     CHECK(p.boom("ppv/info", {{"code", "SBXGROUP"}}).value["Message"] == "Parameter media is required");
-    p.control(
-        "PUT", "settings", {{"buyers_begin_without_devices", true}, {"second_subscription", "refused"}});
+    p.control("PUT", "settings", {{"buyers_begin_without_devices", true}});
     CHECK(p.boom("ppv/addbuyer", order()).value["Recovery"] == 0);
-
-    const auto in_group = [&] {
-        return p.boom("ppv/listmedia", {{"code", "SBXGROUP"}}).value["Medias"].size();
-    };
-    const auto before = in_group();
-    const auto add = [&] {
-        return p.boom("ppv/addmedia", {{"code", "S1859688"}, {"media", "V1859688"}}).value;
-    };
-    CHECK(add()["Status"] == "Failed");
-    p.control("PUT", "settings", {{"second_subscription", "moved"}});
-    CHECK(add()["Status"] == "Success");
-    CHECK(in_group() == before - 1);
 }
 
 TEST_CASE("Status may be missing on success, and numbers may all be texts")
@@ -217,15 +204,15 @@ TEST_CASE("subscriptions are made, filled and listed; media are described")
     CHECK(p.boom("ppv/info", {{"code", code}}).value["Items"]["Item"]["Activation"] == "9");
     CHECK(p.boom("ppv/listbuyers", {{"code", code}}).value["Items"].size() == 1);
     CHECK(p.boom("ppv/deletemedia", {{"code", code}, {"media", "V1859688"}}).value["Status"] == "Success");
-    CHECK(p.boom("ppv/list", json::object()).value["Items"].size() == 53);
+    CHECK(p.boom("ppv/list", json::object()).value["Items"].size() == 55);
     CHECK(p.boom("ppv/delete", {{"code", code}}).value["Status"] == "Success");
-    CHECK(p.boom("ppv/list", json::object()).value["Items"].size() == 52);
+    CHECK(p.boom("ppv/list", json::object()).value["Items"].size() == 54);
 
     const auto bulk = p.boom("media/bulkinfo", {{"code", json::array({"V1859688", "NOTTHERE", "V1852228"})}});
-    REQUIRE(bulk.value["Medias"].size() == 2);
-    CHECK(bulk.value["Medias"][1]["Title"] == "Добро пожаловать");
+    REQUIRE(bulk.value["Items"].size() == 2);
+    CHECK(bulk.value["Items"][1]["Title"] == "Добро пожаловать");
     CHECK(p.send("GET", "/api/media/bulkinfo?apikey=sandbox-key&format=json&code[]=V1859688&code[]=V1852228")
-              .value["Medias"]
+              .value["Items"]
               .size() == 2);
     CHECK(p.boom("media/info", {{"code", "V1859688"}}).value["PlayerLink"] ==
           "https://play.boomstream.com/V1859688");

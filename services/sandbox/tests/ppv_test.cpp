@@ -203,9 +203,10 @@ TEST_CASE("the sample project has a group and one single subscription per lesson
     world w{clock, sample_data()};
     const auto* const p = w.find_project("sandbox-key");
     REQUIRE(p != nullptr);
-    CHECK(p->subscriptions().size() == 52);
+    CHECK(p->subscriptions().size() == 54);
     CHECK(p->media().size() == 51);
     REQUIRE(p->find_subscription("SBXGROUP") != nullptr);
     CHECK(p->find_subscription("SBXGROUP")->media.size() == 51);
+    CHECK(p->find_subscription("SBXVIDEO")->media.size() == 51);
     CHECK(p->find_subscription("S1859688")->media == std::vector<std::string>{"V1859688"});
 }

@@ -37,6 +37,14 @@ constexpr std::array last_names{"Коваленко", "Шевченко", "Бо�
 constexpr std::string_view sample_key = "sandbox-key";
 constexpr std::int64_t recorded_user = 900'000'101;
 
+// The codes and names of a project's two single subscriptions with all videos: for students and for visitors.
+std::vector<std::pair<std::string, std::string>> course_wide_singles(int series)
+{
+    const auto number = (series < 10 ? "0" : "") + std::to_string(series);
+    return {{series == 0 ? "SBXVIDEO" : "SBXVID" + number, "Видео курса"},
+        {series == 0 ? "SBXVISIT" : "SBXVIS" + number, "Бесплатные уроки"}};
+}
+
 } // namespace
 
 const std::error_category& world_category() noexcept
@@ -66,6 +74,7 @@ void world::reset()
     ids = {};
     next_student_ = first_student;
     tokens_.clear();
+    refresh_tokens_.clear();
     codes_.clear();
     applications_.clear();
     classrooms_.clear();
@@ -204,6 +213,28 @@ std::string world::issue_token(std::int64_t account)
     return text;
 }
 
+std::string world::issue_refresh_token(const application& a, std::int64_t account)
+{
+    auto text = base::to_hex(base::random_bytes(15));
+    refresh_tokens_[text] = {a.client_id, account};
+    return text;
+}
+
+std::optional<std::int64_t> world::take_refresh_token(const std::string& text, const application& a)
+{
+    const auto found = refresh_tokens_.find(text);
+    if (found == refresh_tokens_.end() || found->second.client_id != a.client_id)
+        return std::nullopt;
+    return refresh_tokens_.extract(found).mapped().account;
+}
+
+void world::revoke_tokens(std::int64_t account)
+{
+    const auto is_theirs = [&](const auto& entry) { return entry.second.account == account; };
+    std::erase_if(tokens_, is_theirs);
+    std::erase_if(refresh_tokens_, is_theirs);
+}
+
 std::string world::issue_code(const application& a, std::int64_t account, std::string redirect_uri)
 {
     auto text = base::to_hex(base::random_bytes(15));
@@ -297,6 +328,13 @@ project& world::add_project(std::string key, std::string name)
     group.kind = subscription_kind::group;
     group.created_at = now();
     p.add_subscription(std::move(group));
+    for (const auto& [code, title] : course_wide_singles(series_of(p))) {
+        subscription single;
+        single.code = code;
+        single.name = title;
+        single.created_at = now();
+        p.add_subscription(std::move(single));
+    }
     return p;
 }
 
@@ -324,6 +362,8 @@ void world::film(const classroom& c)
             p->add_medium(std::move(m));
             p->add_subscription(std::move(single));
             static_cast<void>(p->attach(group_code(*p), code));
+            for (const auto& [wide, title] : course_wide_singles(series_of(*p)))
+                static_cast<void>(p->attach(wide, code));
         }
     }
 }

@@ -71,8 +71,8 @@ public:
     world(const base::clock& clock, sample data);
 
     // Back to the start: the sample course with its one recorded (staff) row, client "sandbox-client" /
-    // "sandbox-secret", project key "sandbox-key" with subscription SBXGROUP and one single subscription per
-    // lesson.
+    // "sandbox-secret", project key "sandbox-key" with the group SBXGROUP, the single subscriptions SBXVIDEO and
+    // SBXVISIT, and one single subscription per lesson.
     void reset();
 
     base::time_point now() const { return clock_.now(); }
@@ -130,6 +130,10 @@ public:
     // The account behind a token; nullopt when it is unknown or expired.
     std::optional<std::int64_t> account_of(std::string_view token) const;
     void expire_tokens() { tokens_.clear(); }
+    // A refresh token is valid once, for the same application. Redeeming it returns its account.
+    std::string issue_refresh_token(const application& a, std::int64_t account);
+    std::optional<std::int64_t> take_refresh_token(const std::string& text, const application& a);
+    void revoke_tokens(std::int64_t account); // access and refresh tokens
 
     id_source ids;
 
@@ -173,6 +177,11 @@ private:
         std::int64_t account = 0;
         base::time_point expires_at{};
     };
+    struct refresh_token
+    {
+        std::string client_id;
+        std::int64_t account = 0;
+    };
     struct given_code
     {
         std::string client_id, redirect_uri;
@@ -188,6 +197,7 @@ private:
     std::vector<std::unique_ptr<classroom>> classrooms_;
     std::map<std::string, application, std::less<>> applications_;
     std::unordered_map<std::string, token> tokens_;
+    std::unordered_map<std::string, refresh_token> refresh_tokens_;
     std::unordered_map<std::string, given_code> codes_;
     std::vector<std::unique_ptr<project>> projects_;
     std::int64_t next_student_ = first_student;
