@@ -17,11 +17,8 @@ config read_config(runtime::environment& env)
         100));
 
     out.workers.moves_at_once = static_cast<int>(env.integer("BOOMSTREAM_MOVES_AT_ONCE",
-        "how many shared codes of old times are replaced, and how many open videos move to their locks, at the same time; 0: none",
+        "how many shared codes of old times are replaced, and how many open videos move out of a group, at the same time; 0: none",
         0, 10'000, 50));
-    out.workers.groups_serve_whole_course = env.flag("BOOMSTREAM_TWO_SUBSCRIPTIONS",
-        "a video may stand in two subscriptions: a buyer of the whole course gets the course's group, by one call",
-        false);
 
     out.boomstream.deadline = deadline;
     out.workers.call_deadline = deadline;

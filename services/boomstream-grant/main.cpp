@@ -25,7 +25,7 @@ try {
     daemon.every(60s, "name_stale", [&] { return grants.name_stale(); });
     daemon.every(15s, "report", [&] { return grants.report(); });
     daemon.every(15s, "move_old_codes", [&] { return grants.move_old_codes(); });
-    daemon.every(15s, "move_to_locks", [&] { return grants.move_to_locks(); });
+    daemon.every(15s, "move_from_groups", [&] { return grants.move_from_groups(); });
     daemon.every(5s, "ask_about_videos", [&] { return grants.ask_about_videos(); });
     daemon.every(10min, "order_daily_audits", [&] { return grants.request_daily_audits(); });
 

@@ -25,7 +25,9 @@ public:
             return;
         for (bool more = true; more;) {
             more = call(course.state == "connected" && !course.has_ended(now));
-            carry_out(reconcile(student, courses, now, base::new_uuid));
+            const auto p = reconcile(student, courses, now, base::new_uuid);
+            carry_out(p);
+            more = more || !p.coverages.empty() || !p.withdrawn.empty();
         }
     }
 
@@ -36,11 +38,11 @@ private:
     {
         for (const auto& id : p.buyers_to_drop)
             std::erase_if(student.buyers, [&](const auto& b) { return b.id == id; });
+        for (const auto& id : p.buyers_to_reopen)
+            buyer(id).state = boomstream_grant::buyer_state::live;
         for (const auto* closed : {&p.buyers_to_close, &p.buyers_to_leave})
             for (const auto& id : *closed)
                 buyer(id).state = boomstream_grant::buyer_state::closing;
-        for (const auto& id : p.buyers_to_reopen)
-            buyer(id).state = boomstream_grant::buyer_state::live;
         for (const auto& m : p.moved_ends)
             buyer(m.buyer_id).ends_at = m.ends_at;
         for (const auto& n : p.buyers) {
@@ -49,6 +51,7 @@ private:
             b.course_id = n.course_id;
             b.subscription = n.subscription;
             b.boom_media = n.boom_media;
+            b.scope = n.scope;
             b.ends_at = n.ends_at;
             b.code_version = student.who.code_version;
         }
@@ -75,9 +78,12 @@ private:
             g.lesson_id = n.lesson_id;
             g.subscription = n.subscription;
             g.boom_media = n.boom_media;
+            g.covers = n.covers;
             g.is_entitled = n.because == boomstream_grant::cause::entitled;
             g.entitled_by = n.entitled_by;
         }
+        for (const auto& c : p.coverages)
+            grant(c.grant_id).covers = c.covers;
         for (const auto& c : p.confirmed)
             grant(c.grant_id).state = state::confirmed;
         for (const auto& c : p.closings) {

@@ -61,7 +61,6 @@ spec:
             - {name: BOOMSTREAM_DEADLINE_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_DEADLINE_SECONDS, optional: true}}}
             - {name: BOOMSTREAM_AUDIT_BUDGET, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_AUDIT_BUDGET, optional: true}}}
             - {name: BOOMSTREAM_MOVES_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_MOVES_AT_ONCE, optional: true}}}
-            - {name: BOOMSTREAM_TWO_SUBSCRIPTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_TWO_SUBSCRIPTIONS, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

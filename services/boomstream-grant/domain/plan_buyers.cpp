@@ -1,138 +1,183 @@
-// What becomes of the buyer that each subscription needs.
+// What becomes of the buyers that the grants need.
 #include "domain/planner.hpp"
 
 #include <algorithm>
 
 namespace coursegate::boomstream_grant {
 
-void planner::buyers_of(const std::string& code)
+namespace {
+
+bool must_move(const buyer_slot& s)
 {
-    const buyer* live = nullptr;
-    const buyer* pending = nullptr; // wanted or asked
-    const buyer* closing = nullptr; // a closing buyer that can still be reopened
-    bool in_flight = false;
-    bool any = false;
-    for (const auto& b : student_.buyers) {
-        if (b.subscription != code)
-            continue;
-        any = true;
-        in_flight = in_flight || b.in_flight;
-        if (b.state == buyer_state::live)
-            live = &b;
-        else if (b.state == buyer_state::closing) {
-            if (!b.in_flight && !b.is_shared && b.code_version == student_.who.code_version)
-                closing = &b;
-        }
-        else
-            pending = &b;
-    }
-    std::vector<work*> mine;
+    return std::ranges::any_of(s.grants, [](const work* g) { return g->active() && g->is_leaving; });
+}
+
+} // namespace
+
+void planner::plan_buyers()
+{
+    fill_slots();
+    for (auto& [key, s] : slots_)
+        if (s.is_needed())
+            reuse_buyer(s);
     for (auto& g : grants_)
-        if (g.subscription == code)
-            mine.push_back(&g);
-
-    const bool wished =
-        std::any_of(mine.begin(), mine.end(), [](const work* g) { return g->active() || g->wants_reopen; });
-    if (!wished)
-        return close_door(code, live, pending, mine);
-
-    const bool has_code = student_.who.has_code;
-    const bool outdated = live && has_code && live->code_version != student_.who.code_version;
-    const bool not_asked = pending && pending->state == buyer_state::wanted && !pending->in_flight;
-    if (not_asked && has_code && pending->code_version != student_.who.code_version) {
-        plan_.buyers_to_drop.push_back(pending->id); // its code is outdated
-        pending = nullptr;
-    }
-    if (!live && (!pending || not_asked) && closing && has_code) {
-        if (pending)
-            plan_.buyers_to_drop.push_back(pending->id);
-        pending = nullptr;
-        plan_.buyers_to_reopen.push_back(closing->id);
-        live = closing;
-    }
-
-    if (live) {
-        for (auto* g : mine)
-            if (g->needs_buyer()) {
-                g->state = grant_state::confirmed;
-                plan_.confirmed.push_back({g->id, live->id});
-            }
-            else if (g->wants_reopen) {
-                g->closing = false;
-                plan_.reopened.push_back(g->id);
-            }
-        if (outdated && !pending)
-            add_buyer(code, mine, lane::fresh, in_flight);
-    }
-    else if (!pending && std::any_of(mine.begin(), mine.end(), [](const work* g) { return g->active(); }))
-        add_buyer(code, mine, lane::backfill, in_flight);
-
-    if (pending && pending->state == buyer_state::wanted && !pending->in_flight)
-        hurry(*pending, mine, outdated);
-    move_end(live, mine);
-    move_end(pending, mine);
-
-    // Another lesson still needs the buyer, so closing this lesson needs no call to Boomstream.
-    if (live || pending || !any)
-        for (auto* g : mine)
-            if (g->to_close || (g->closing && !g->wants_reopen && live))
-                revoke_now(*g);
-    close_later(mine);
+        use_live_buyers(g);
+    leave_former_subscriptions(); // needs the grants confirmed above
+    for (auto& [key, s] : slots_)
+        if (s.is_needed())
+            keep_slot(s);
+        else
+            close_slot(s);
+    for (auto& g : grants_)
+        finish_closing(g);
 }
 
-void planner::close_door(
-    const std::string& code, const buyer* live, const buyer* pending, const std::vector<work*>& mine)
+buyer_slot& planner::slot_of(const std::string& subscription, const std::string& scope)
 {
-    const bool is_asked_for =
-        std::any_of(mine.begin(), mine.end(), [](const work* g) { return g->to_close || g->closing; });
-    if (live)
-        (is_asked_for ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(live->id);
-    bool still_there = false;
+    auto& s = slots_[{subscription, scope}];
+    s.subscription = subscription;
+    s.scope = scope;
+    return s;
+}
+
+void planner::fill_slots()
+{
+    for (auto& g : grants_)
+        for (const auto& scope : g.covers.scopes)
+            slot_of(g.subscription, scope).grants.push_back(&g);
     for (const auto& b : student_.buyers) {
-        if (b.subscription != code)
-            continue;
-        still_there = true;
-        if (b.is_spare)
-            plan_.buyers_to_close.push_back(b.id);
+        auto& s = slot_of(b.subscription, b.scope);
+        s.is_busy = s.is_busy || b.in_flight || b.is_uncertain;
+        if (b.state == buyer_state::live)
+            s.live = &b;
+        else if (b.state == buyer_state::closing)
+            s.closing.push_back(&b);
+        else
+            s.pending = &b;
     }
-    if (pending && pending->state == buyer_state::wanted && !pending->in_flight) {
-        plan_.buyers_to_drop.push_back(pending->id);
-        // If the dropped buyer was the only one, Boomstream has no buyer of this student.
-        still_there = std::any_of(student_.buyers.begin(), student_.buyers.end(),
-            [&](const buyer& b) { return b.subscription == pending->subscription && b.id != pending->id; });
-    }
-    for (auto* g : mine)
-        if ((g->to_close || g->closing) && !still_there)
-            revoke_now(*g);
-    close_later(mine);
 }
 
-void planner::revoke_now(work& g)
+void planner::reuse_buyer(buyer_slot& s)
 {
-    g.state = grant_state::revoked;
-    g.closing = g.to_close = false;
-    plan_.revoked.push_back({g.id, g.actor, g.why});
+    const auto& who = student_.who;
+    if (!who.has_code)
+        return;
+    if (s.awaits_call() && s.pending->code_version != who.code_version)
+        discard_pending(s);
+    if (s.live || (s.pending && (!s.awaits_call() || s.pending->is_uncertain)))
+        return;
+    const auto kept = std::ranges::find_if(s.closing, [&](const buyer* b) {
+        return !b->in_flight && !b->is_uncertain && !b->is_shared && b->code_version == who.code_version;
+    });
+    if (kept == s.closing.end())
+        return;
+    s.live = *kept;
+    s.closing.erase(kept);
+    plan_.buyers_to_reopen.push_back(s.live->id);
+    if (s.pending)
+        discard_pending(s);
 }
 
-void planner::close_later(const std::vector<work*>& mine)
+void planner::discard_pending(buyer_slot& s)
 {
-    for (auto* g : mine)
-        if (g->to_close) {
-            g->to_close = false;
-            g->closing = true;
-            plan_.closings.push_back({g->id, g->actor, g->why});
+    if (s.pending->is_uncertain) {
+        plan_.buyers_to_close.push_back(s.pending->id);
+        s.closing.push_back(s.pending);
+    }
+    else
+        plan_.buyers_to_drop.push_back(s.pending->id);
+    s.pending = nullptr;
+}
+
+void planner::use_live_buyers(work& g)
+{
+    std::vector<std::string> open;
+    const buyer* live = nullptr;
+    bool is_being_deleted = false;
+    for (const auto& scope : g.covers.scopes) {
+        const auto& s = slot_of(g.subscription, scope);
+        is_being_deleted = is_being_deleted || !s.closing.empty();
+        if (s.live) {
+            live = s.live;
+            open.push_back(scope);
         }
+    }
+    if (g.needs_buyer() && live && open == g.covers.scopes) {
+        g.state = grant_state::confirmed;
+        plan_.confirmed.push_back({g.id, live->id});
+    }
+    else if (g.wants_reopen && (live || !is_being_deleted)) {
+        g.closing = false;
+        plan_.reopened.push_back(g.id);
+    }
+    if (!g.active() || g.state != grant_state::confirmed)
+        open.clear();
+    if (open != g.covers.open_scopes && std::ranges::any_of(grants_, &work::is_leaving))
+        look_again_soon(); // this may complete a move
+    g.covers.open_scopes = std::move(open);
 }
 
-void planner::add_buyer(const std::string& code, const std::vector<work*>& mine, lane way, bool in_flight)
+void planner::keep_slot(buyer_slot& s)
+{
+    const bool outdated =
+        s.live && student_.who.has_code && s.live->code_version != student_.who.code_version;
+    if (!s.pending && (!s.live || outdated))
+        add_buyer(s, outdated ? lane::fresh : lane::backfill);
+    if (s.awaits_call())
+        hurry(*s.pending, s.grants, outdated);
+    for (const auto* b : {s.live, s.pending}) {
+        move_end(b, s.grants);
+        if (b && b->must_move != must_move(s))
+            plan_.move_changes.push_back({b->id, !b->must_move});
+    }
+    // With a live buyer that another lesson needs, closing a lesson needs no call to Boomstream.
+    for (auto* g : s.grants)
+        g->awaits_deletion = g->awaits_deletion || (!s.live && !s.closing.empty());
+}
+
+void planner::close_slot(buyer_slot& s)
+{
+    const bool is_requested =
+        std::ranges::any_of(s.grants, [](const work* g) { return g->to_close || g->closing; });
+    if (s.live)
+        (is_requested ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(s.live->id);
+    for (const auto* b : s.closing)
+        if (b->is_spare)
+            plan_.buyers_to_close.push_back(b->id);
+    if (s.awaits_call())
+        discard_pending(s);
+    else if (s.pending)
+        look_again_soon(); // its call is in flight
+    for (auto* g : s.grants)
+        g->awaits_deletion = g->awaits_deletion || s.live || s.pending || !s.closing.empty();
+}
+
+void planner::finish_closing(work& g)
+{
+    if (!g.to_close && (!g.closing || g.wants_reopen))
+        return;
+    if (!g.awaits_deletion) {
+        g.state = grant_state::revoked;
+        plan_.revoked.push_back({g.id, g.actor, g.why});
+    }
+    else if (g.to_close)
+        plan_.closings.push_back({g.id, g.actor, g.why});
+    g.closing = g.awaits_deletion;
+    g.to_close = false;
+}
+
+void planner::add_buyer(const buyer_slot& s, lane way)
 {
     new_buyer out;
     out.id = new_id_();
-    out.subscription = code;
+    out.subscription = s.subscription;
+    out.scope = s.scope;
     out.way = way;
-    out.free = !in_flight;
+    out.free = !s.is_busy;
+    out.replaces = s.live || !s.closing.empty() ||
+                   std::ranges::count(s.grants, grant_state::confirmed, &work::state) > 0;
     const work* first = nullptr;
-    for (const auto* g : mine) {
+    for (const auto* g : s.grants) {
         if (g->needs_buyer())
             out.way = urgent(out.way, g->way);
         // Never call Boomstream for a lesson whose access has ended.
@@ -144,11 +189,13 @@ void planner::add_buyer(const std::string& code, const std::vector<work*>& mine,
     if (!first)
         return;
     out.course_id = first->course_id;
-    out.boom_media = first->boom_media;
+    out.boom_media = s.scope == whole_group ? first->boom_media : s.scope;
     const auto course = courses_.find(out.course_id);
     if (course == courses_.end())
         return; // the catalog no longer has the course, so there is no API key
-    out.ends_at = end_of(mine).value_or(course->second->ends_at);
+    out.ends_at = end_of(s.grants).value_or(course->second->ends_at);
+    if (must_move(s))
+        plan_.move_changes.push_back({out.id, true});
     plan_.buyers.push_back(std::move(out));
 }
 
@@ -180,16 +227,16 @@ void planner::move_end(const buyer* b, const std::vector<work*>& mine)
 void planner::order_buyers()
 {
     const auto first_grant = [&](const new_buyer& b) {
-        return std::find_if(
-            new_.begin(), new_.end(), [&](const new_grant& g) { return g.subscription == b.subscription; });
+        return std::find_if(new_.begin(), new_.end(),
+            [&](const new_grant& g) { return g.subscription == b.subscription && g.covers.needs(b.scope); });
     };
     std::stable_sort(plan_.buyers.begin(), plan_.buyers.end(),
         [&](const new_buyer& a, const new_buyer& b) { return first_grant(a) < first_grant(b); });
-    std::set<std::int64_t> begun; // courses
+    std::map<std::int64_t, std::int64_t> first_lessons; // by course
     for (auto& b : plan_.buyers)
         if (const auto g = first_grant(b);
             g != new_.end() && g->because == cause::entitled && b.way == lane::fresh)
-            b.follows = !begun.insert(b.course_id).second;
+            b.follows = first_lessons.try_emplace(b.course_id, g->lesson_id).first->second != g->lesson_id;
 }
 
 void planner::hurry(const buyer& b, const std::vector<work*>& mine, bool outdated)
@@ -208,7 +255,7 @@ void planner::hurry(const buyer& b, const std::vector<work*>& mine, bool outdate
             chosen = chosen ? chosen : g;
         }
     }
-    if (chosen)
+    if (chosen && b.scope == whole_group)
         out.boom_media = chosen->boom_media;
     if (outdated)
         out.way = lane::fresh;

@@ -14,6 +14,7 @@ struct work
     std::int64_t lesson_id = 0;
     std::string subscription;
     std::string boom_media;
+    coverage covers;
     grant_state state = grant_state::wanted;
     bool closing = false;
     lane way = lane::fresh;
@@ -21,8 +22,10 @@ struct work
     bool is_new = false;  // inserted by this plan
     bool retried = false; // a person changed something, so a retry may succeed
     bool wants_reopen = false;
-    bool to_close = false;  // confirmed, and a person closed it just now
-    std::string actor, why; // who closed the grant, and why
+    bool is_leaving = false;      // as in `wish`
+    bool awaits_deletion = false; // Boomstream still has a buyer that closing this grant deletes
+    bool to_close = false;        // confirmed, and a person closed it just now
+    std::string actor, why;       // who closed the grant, and why
     std::string provider_reason;
     bool waits = false;                      // failed without a next try
     std::optional<plan::adoption> adopted{}; // applied once the grant is not closing
@@ -35,6 +38,27 @@ struct work
 };
 
 using lesson_key = std::pair<std::int64_t, std::int64_t>; // (course, lesson)
+
+// The student's buyers for one scope of one subscription, and the grants that name this scope.
+struct buyer_slot
+{
+    std::string subscription;
+    std::string scope;
+    std::vector<work*> grants;
+    const buyer* live = nullptr;
+    const buyer* pending = nullptr; // wanted or asked
+    std::vector<const buyer*> closing;
+    bool is_busy = false; // a new buyer's call would have to wait for another call
+
+    bool is_needed() const
+    {
+        return std::ranges::any_of(grants, [](const work* g) { return g->active() || g->wants_reopen; });
+    }
+    bool awaits_call() const
+    {
+        return pending && pending->state == buyer_state::wanted && !pending->in_flight;
+    }
+};
 
 class planner
 {
@@ -74,22 +98,31 @@ private:
     // the lesson. A grant that Boomstream was not asked for yet takes the current cause.
     static void adopt(work& g, cause because, const std::string& entitled_by, const grant& before);
     void try_again(work& g);
+    // Gives the grant the videos that its lesson has in its subscription now.
+    void follow_videos(work& g);
+    void note_coverages();
 
-    // --- Buyers, subscription by subscription ---
+    // --- Buyers, scope by scope ---
 
-    void buyers_of(const std::string& code);
-    void close_door(
-        const std::string& code, const buyer* live, const buyer* pending, const std::vector<work*>& mine);
-    void revoke_now(work& g);
-    void close_later(const std::vector<work*>& mine);
-    void add_buyer(const std::string& code, const std::vector<work*>& mine, lane way, bool in_flight);
+    void plan_buyers();
+    buyer_slot& slot_of(const std::string& subscription, const std::string& scope);
+    void fill_slots();
+    // Keeps a buyer that was about to be deleted, and discards a pending one whose code is outdated.
+    void reuse_buyer(buyer_slot& s);
+    void discard_pending(buyer_slot& s);
+    // Confirms or reopens the grant if its buyers allow that.
+    void use_live_buyers(work& g);
+    void keep_slot(buyer_slot& s);
+    void close_slot(buyer_slot& s);
+    void finish_closing(work& g);
+    void add_buyer(const buyer_slot& s, lane way);
     // When access to the grant's lesson ends for this student. Empty: never.
     std::optional<base::time_point> end_of_lesson(const work& g) const;
     // Lessons and courses may share a subscription: its buyer stays until the last of them ends.
     std::optional<base::time_point> end_of(const std::vector<work*>& mine) const;
     void move_end(const buyer* b, const std::vector<work*>& mine);
 
-    // Puts new buyers into the course's order. Of those that entitlements need, all but the first follow.
+    // Puts new buyers into the course's order. Of those that entitlements need, all but the first lesson's follow.
     void order_buyers();
 
     // Updates lane, media and next try of a buyer that waits for its call or for a person.
@@ -104,6 +137,8 @@ private:
     void reply(const grant_request& r, std::string state, std::string detail);
 
     void look_again(base::time_point at);
+    // For a change that has to wait until this plan is stored or a call has ended.
+    void look_again_soon() { look_again(now_ + std::chrono::seconds(1)); }
 
     const student& student_;
     const std::map<std::int64_t, const course_settings*>& courses_;
@@ -114,6 +149,7 @@ private:
     std::vector<work> grants_; // existing grants in their order, then new grants
     std::vector<new_grant> new_;
     std::map<lesson_key, lesson_decision> decided_;
+    std::map<std::pair<std::string, std::string>, buyer_slot> slots_; // by subscription and scope
     plan plan_;
 };
 

@@ -1,7 +1,6 @@
 #include "domain/planner.hpp"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 
 namespace coursegate::boomstream_grant {
@@ -16,6 +15,7 @@ work from(const grant& g)
     w.lesson_id = g.lesson_id;
     w.subscription = g.subscription;
     w.boom_media = g.boom_media;
+    w.covers = g.covers;
     w.state = g.state;
     w.closing = g.closing;
     w.way = g.way;
@@ -41,6 +41,17 @@ std::map<lesson_key, const grant_request*> last_requests(const std::vector<grant
     return out;
 }
 
+// Whether the course has videos, and all of them are in other subscriptions.
+bool has_left(const course_settings& course, const std::string& subscription)
+{
+    for (const auto& [lesson_id, parts] : course.media)
+        for (const auto& part : parts)
+            if ((part.subscription_code ? part.subscription_code : course.default_subscription) ==
+                subscription)
+                return false;
+    return !course.media.empty();
+}
+
 } // namespace
 
 planner::planner(const student& s, const std::map<std::int64_t, const course_settings*>& courses,
@@ -57,21 +68,10 @@ plan planner::run()
 {
     for (const auto& [id, course] : courses_)
         lessons_of(*course);
-    std::set<std::string> used;
-    for (const auto& [key, d] : decided_)
-        for (const auto& w : d.wishes)
-            used.insert(w.subscription);
-    for (const auto& code : used)
-        buyers_of(code);
-    leave_former_subscriptions(); // needs the grants confirmed above
-    std::set<std::string> others;
-    for (const auto& g : grants_)
-        others.insert(g.subscription);
-    for (const auto& b : student_.buyers)
-        others.insert(b.subscription);
-    for (const auto& code : others)
-        if (!used.contains(code))
-            buyers_of(code);
+    for (auto& g : grants_)
+        follow_videos(g);
+    plan_buyers();
+    note_coverages();
     for (const auto& g : grants_)
         if (g.adopted && !g.closing)
             plan_.adopted.push_back(*g.adopted);
@@ -120,7 +120,7 @@ void planner::lessons_of(const course_settings& course)
         if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::asked)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_lent) = true;
         if (g.state == grant_state::confirmed || g.state == grant_state::asked)
-            it->second.subscriptions.insert(g.subscription);
+            it->second.grants.emplace(g.subscription, g.covers);
         it->second.since = std::min(it->second.since, g.wanted_at);
     }
     for (const auto& [key, r] : last_)
@@ -292,7 +292,8 @@ void planner::leave_former_subscriptions()
         const auto is_open_in = [&](const wish& w) {
             return std::any_of(mine.begin(), mine.end(), [&](std::size_t i) {
                 const auto& g = grants_[i];
-                return g.subscription == w.subscription && g.active() && g.state == grant_state::confirmed;
+                return g.subscription == w.subscription && g.active() && g.state == grant_state::confirmed &&
+                       g.covers.open_scopes == g.covers.scopes;
             });
         };
         if (d.wishes.empty() || !std::all_of(d.wishes.begin(), d.wishes.end(), is_open_in))
@@ -393,6 +394,48 @@ void planner::try_again(work& g)
     plan_.tried_again.push_back(g.id);
 }
 
+void planner::follow_videos(work& g)
+{
+    const auto d = decided_.find({g.course_id, g.lesson_id});
+    if (d == decided_.end() || !(g.active() || g.wants_reopen))
+        return;
+    const auto& course = *courses_.at(g.course_id);
+    const auto& wishes = d->second.wishes;
+    auto next = g.covers;
+    if (const auto w = std::ranges::find(wishes, g.subscription, &wish::subscription); w != wishes.end()) {
+        next.videos = w->covers.videos;
+        next.scopes = w->covers.scopes;
+        g.is_leaving = w->is_leaving;
+    }
+    else {
+        // The grant stays, but a video that has left its lesson may belong to a locked lesson by now.
+        const auto parts = course.media.find(g.lesson_id);
+        std::erase_if(next.videos, [&](const std::string& video) {
+            return parts == course.media.end() ||
+                   std::ranges::count(parts->second, video, &courses::media_part::boom_media) == 0;
+        });
+        if (!next.needs(whole_group) || course.type_of(g.subscription) == subscription_type::single ||
+            (next.videos.empty() && has_left(course, g.subscription)))
+            next.scopes = next.videos;
+    }
+    if (g.state == grant_state::asked && next.scopes != g.covers.scopes)
+        look_again_soon(); // the call in flight finds its grant by these scopes
+    else
+        g.covers = std::move(next);
+}
+
+void planner::note_coverages()
+{
+    const auto stored = student_.grants.size();
+    for (std::size_t i = 0; i < grants_.size(); ++i) {
+        const auto& g = grants_[i];
+        if (g.is_new)
+            new_[i - stored].covers = g.covers;
+        else if (!g.gone && g.covers != student_.grants[i].covers)
+            plan_.coverages.push_back({g.id, g.covers});
+    }
+}
+
 // --- Responses to requests ---------------------------------------------------------------------------------
 
 void planner::respond(const grant_request& r)
@@ -417,7 +460,7 @@ void planner::respond_to_grant(const grant_request& r, const lesson_key& key)
         return reply(r, "pending", "");
     if (d->second.lacks || d->second.why == reason::access_ended)
         return reply(r, "pending", "Kept; it takes effect later. " + d->second.detail);
-    bool all = true;
+    bool all = !d->second.open || !d->second.wishes.empty(); // none while a subscription's type is unknown
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& g = grants_[i];
         const bool is_wished = std::any_of(d->second.wishes.begin(), d->second.wishes.end(),
@@ -438,7 +481,7 @@ void planner::respond_to_revoke(const grant_request& r, const lesson_key& key)
         const auto& g = grants_[i];
         if (g.state == grant_state::asked)
             return reply(r, "pending", "Waits for the call to Boomstream that is on its way.");
-        if (g.closing)
+        if (g.closing || g.awaits_deletion)
             return reply(r, "pending", "Closed here; Boomstream is being told.");
     }
     reply(r, "done", "Closed.");

@@ -1,9 +1,9 @@
 // Plans the work for one student. A pure function takes everything known about the student and returns the
 // changes that turn what is open into what should be open.
 //
-// Boomstream knows buyers: (subscription, code). Many grants of a student may share one buyer, so the plan
-// has two halves: what becomes of the grants (lesson by lesson), and what becomes of the buyer each
-// subscription needs.
+// Boomstream knows buyers: (subscription, code). Grants may share a buyer, and a grant may need several
+// (coverage.hpp). So the plan has two halves: what becomes of the grants, lesson by lesson, and what becomes
+// of the buyers.
 #pragma once
 
 #include "domain/wishes.hpp"
@@ -25,6 +25,7 @@ struct grant
     std::int64_t lesson_id = 0;
     std::string subscription;
     std::string boom_media;
+    coverage covers;
     grant_state state = grant_state::wanted;
     bool closing = false;     // confirmed, closed by a person, Boomstream still has to delete the buyer
     bool by_hand = false;     // opened by a person, not by a rule
@@ -49,6 +50,7 @@ struct buyer
     std::int64_t course_id = 0;
     std::string subscription;
     std::string boom_media;
+    std::string scope = whole_group;
     buyer_state state = buyer_state::wanted;
     lane way = lane::fresh;
     int code_version = 0;       // the student's code version at creation; 0: a foreign buyer
@@ -56,6 +58,8 @@ struct buyer
     bool in_flight = false;     // a call is on its way, or its outcome is unknown
     bool waits = false;         // wanted, and waits for a person (no next try)
     bool is_spare = false;      // closing, but only after the student has watched with the new code
+    bool is_uncertain = false;  // wanted or closing, but a call of unknown outcome may have done that already
+    bool must_move = false;     // see plan::move_change
     base::time_point ends_at{}; // end of access, as sent or to be sent to Boomstream
 };
 
@@ -103,6 +107,7 @@ struct new_grant
     std::int64_t lesson_id = 0;
     std::string subscription;
     std::string boom_media;
+    coverage covers;
     cause because = cause::on_pass;
     std::string entitled_by;
     lane way = lane::fresh;
@@ -116,10 +121,12 @@ struct new_buyer
     std::int64_t course_id = 0;
     std::string subscription;
     std::string boom_media;
+    std::string scope = whole_group;
     lane way = lane::fresh;
     base::time_point ends_at{};
-    bool free = true;     // false: another call for this (student, subscription) is in flight; ask later
-    bool follows = false; // a later call of one purchase: it yields to all other calls of its lane
+    bool free = true;      // false: another call for this scope has to end first
+    bool replaces = false; // its scope has another buyer, or a grant that is confirmed already
+    bool follows = false;  // a later call of one purchase: it yields to all other calls of its lane
 };
 
 struct plan
@@ -134,6 +141,17 @@ struct plan
     {
         base::uuid grant_id{};
         std::string boom_media;
+    };
+    struct coverage_change
+    {
+        base::uuid grant_id{};
+        coverage covers;
+    };
+    struct
+        move_change // whether a group's buyer opens videos that the author has put into a single subscription
+    {
+        base::uuid buyer_id{};
+        bool must_move = false;
     };
     struct confirmation // wanted or failed → confirmed without a call
     {
@@ -176,6 +194,7 @@ struct plan
     std::vector<base::uuid> raised;        // wanted or failed, backfill → fresh: a new pass needs the grant
     std::vector<base::uuid> granted_again; // revoked → wanted, cause manual
     std::vector<base::uuid> restored;      // revoked → wanted with the old cause: the revoke was undone
+    std::vector<coverage_change> coverages;
     std::vector<adoption> adopted;
     std::vector<remedy> remedies; // wanted or failed grants whose video changed
     // Grants to delete: Boomstream was not asked yet and nothing needs the grant any more; or the grant is
@@ -187,12 +206,13 @@ struct plan
     std::vector<base::uuid> reopened; // closing → plain confirmed: granted again before Boomstream was told
 
     std::vector<new_buyer> buyers;
-    std::vector<base::uuid> buyers_to_close; // live → closing; a spare buyer is due at once
+    std::vector<base::uuid> buyers_to_close; // live or uncertain → closing; a spare buyer is due at once
     // Like buyers_to_close, for subscriptions that lessons have left. These use the backfill lane: an author
     // moves many students at once, and new passes come first.
     std::vector<base::uuid> buyers_to_leave;
     std::vector<base::uuid> buyers_to_reopen; // closing → live
     std::vector<base::uuid> buyers_to_drop;   // wanted → gone, Boomstream never heard of them
+    std::vector<move_change> move_changes;
     std::vector<urgency> hurried;
     std::vector<moved_end> moved_ends; // the course's end changed: Boomstream must be updated
 

@@ -188,69 +188,81 @@ private:
         }
     }
 
-    bool holds(std::int64_t lesson_id, const std::string& subscription) const
+    // The group whose code opens the video to the student, although the author has put the video into `single`.
+    // Null if there is none, or if the video's own code works by now.
+    const std::string* former_group(const courses::media_part& part, const std::string& single) const
     {
-        const auto h = held_.find(lesson_id);
-        return h != held_.end() && h->second.subscriptions.contains(subscription);
-    }
-
-    bool may_watch_everything() const
-    {
-        const auto is_whole = [&](const courses::entitlement& e) {
-            return e.lesson_id == 0 && !e.by_rule && e.holds(now_);
-        };
-        return std::any_of(done_.entitlements.begin(), done_.entitlements.end(), is_whole) &&
-               std::all_of(manual_.begin(), manual_.end(), [](const auto& m) { return m.second.open; });
-    }
-
-    // The subscription in which this student gets the video: its lock, or `authors`. Null: none yet.
-    const std::string* subscription_for(
-        std::int64_t lesson_id, const courses::media_part& part, const std::string& authors) const
-    {
-        if (!part.lock_code) {
-            // The group's code would open all other videos, and the lock is there in a few seconds.
-            const bool waits = course_.awaiting_locks.contains(part.boom_media) &&
-                               std::none_of(held_.begin(), held_.end(),
-                                   [&](const auto& h) { return h.second.subscriptions.contains(authors); });
-            return waits ? nullptr : &authors;
+        const auto h = held_.find(part.lesson_id);
+        if (h == held_.end() || course_.type_of(single) != subscription_type::single)
+            return nullptr;
+        const std::string* out = nullptr;
+        for (const auto& [code, covers] : h->second.grants) {
+            if (code == single && covers.opens(part.boom_media))
+                return nullptr;
+            if (course_.type_of(code) == subscription_type::group && covers.opens(whole_group) &&
+                covers.has_video(part.boom_media))
+                out = &code;
         }
-        if (part.left_former || holds(lesson_id, *part.lock_code))
-            return &*part.lock_code;
-        const bool stays = holds(lesson_id, authors) && !who_->may_leave.contains(authors);
-        return stays || (course_.groups_serve_whole_course && may_watch_everything()) ? &authors
-                                                                                      : &*part.lock_code;
+        return out;
+    }
+
+    bool has_begun_move(const courses::media_part& part, const std::string& single) const
+    {
+        const auto& grants = held_.at(part.lesson_id).grants;
+        const auto found = grants.find(single);
+        return found != grants.end() && found->second.needs(part.boom_media);
+    }
+
+    // Several parts in one subscription are one grant.
+    wish& add_video(
+        std::vector<wish>& all, const std::string& subscription, const std::string& video, bool moves) const
+    {
+        auto w = std::ranges::find(all, subscription, &wish::subscription);
+        if (w == all.end()) {
+            w = all.emplace(all.end());
+            w->subscription = subscription;
+            w->boom_media = video;
+            w->moves = true;
+        }
+        w->moves = w->moves && moves;
+        w->covers.videos.push_back(video);
+        if (course_.type_of(subscription) == subscription_type::single)
+            w->covers.scopes = w->covers.videos;
+        return *w;
+    }
+
+    void set_cause(wish& w, std::int64_t lesson_id, const origin& o) const
+    {
+        const auto attached = course_.media_since.find({lesson_id, w.subscription});
+        const auto video_since = attached == course_.media_since.end() ? now_ : attached->second;
+        if (w.moves)
+            w.way = lane::backfill;
+        const bool old = w.moves || o.backfill || o.since < who_->since || o.since < video_since;
+        w.because = o.because;
+        w.entitled_by = o.entitled_by;
+        if (old && o.because != cause::manual) {
+            w.because = o.entitled_by.empty() ? cause::backfill : cause::entitled;
+            w.way = lane::backfill;
+        }
     }
 
     std::vector<wish> wishes_of(std::int64_t lesson_id, const origin& o) const
     {
         std::vector<wish> out;
         for (const auto& part : course_.media.at(lesson_id)) {
-            const auto& authors =
-                part.subscription_code ? part.subscription_code : course_.default_subscription;
-            const auto* subscription = authors ? subscription_for(lesson_id, part, *authors) : nullptr;
-            if (subscription == nullptr)
+            const auto& code = part.subscription_code ? part.subscription_code : course_.default_subscription;
+            if (!code)
                 continue;
-            const bool known = std::any_of(
-                out.begin(), out.end(), [&](const wish& w) { return w.subscription == *subscription; });
-            if (known)
-                continue; // several parts in one subscription are one grant
-            wish w;
-            w.subscription = *subscription;
-            w.boom_media = part.boom_media;
-            const auto attached = course_.media_since.find({lesson_id, *authors});
-            const auto video_since = attached == course_.media_since.end() ? now_ : attached->second;
-            w.moves = *subscription != *authors && holds(lesson_id, *authors);
-            if (w.moves)
-                w.way = lane::backfill;
-            const bool old = w.moves || o.backfill || o.since < who_->since || o.since < video_since;
-            w.because = o.because;
-            w.entitled_by = o.entitled_by;
-            if (old && o.because != cause::manual) {
-                w.because = o.entitled_by.empty() ? cause::backfill : cause::entitled;
-                w.way = lane::backfill;
-            }
-            out.push_back(std::move(w));
+            if (course_.type_of(*code) == subscription_type::unknown)
+                return {}; // a wrong guess would confirm videos that do not play
+            const auto* group = former_group(part, *code);
+            if (group != nullptr)
+                add_video(out, *group, part.boom_media, false).is_leaving = true;
+            if (group == nullptr || who_->may_leave.contains(*group) || has_begun_move(part, *code))
+                add_video(out, *code, part.boom_media, group != nullptr);
         }
+        for (auto& w : out)
+            set_cause(w, lesson_id, o);
         return out;
     }
 

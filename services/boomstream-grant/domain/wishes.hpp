@@ -6,6 +6,7 @@
 #pragma once
 
 #include "coursegate/courses/verdict.hpp"
+#include "domain/coverage.hpp"
 #include "domain/types.hpp"
 
 #include <cstdint>
@@ -30,9 +31,14 @@ struct course_settings : courses::course
     std::map<std::int64_t, std::vector<courses::media_part>> media; // by lesson, in order of parts
     // When we first saw a video of this subscription attached to this lesson. No entry: the video is new.
     std::map<std::pair<std::int64_t, std::string>, base::time_point> media_since;
-    std::set<std::string> awaiting_locks; // videos whose lock is being made right now
-    // A student who may watch the whole course at once gets the author's group: one call, not one per lock.
-    bool groups_serve_whole_course = false;
+    std::map<std::string, subscription_type> types; // by subscription, as the catalog stores them
+    std::set<std::string> sharing_addresses; // subscriptions in which one address is known to hold many codes
+
+    subscription_type type_of(const std::string& subscription) const
+    {
+        const auto found = types.find(subscription);
+        return found == types.end() ? subscription_type::group : found->second;
+    }
 };
 
 struct account
@@ -42,7 +48,7 @@ struct account
     bool has_code = false;             // may have codes at Boomstream; false: the account was deleted
     int code_version = 0;              // raised to replace all of the student's codes
     base::time_point since{};          // created, or linked to Stepik where that came later
-    std::set<std::string> may_leave{}; // subscriptions whose lessons move to their locks now
+    std::set<std::string> may_leave{}; // groups that it is the student's turn to leave
 };
 
 struct pass
@@ -77,10 +83,10 @@ struct held_lesson
 {
     bool confirmed = false;
     base::time_point since{};
-    bool is_asked = true;                  // confirmed, or Boomstream is being asked
-    bool is_lent = false;                  // like is_asked, but only through an entitlement
-    bool has_lapsed = false;               // closed because the entitlement ended
-    std::set<std::string> subscriptions{}; // of the grants that are confirmed or being asked for
+    bool is_asked = true;                     // confirmed, or Boomstream is being asked
+    bool is_lent = false;                     // like is_asked, but only through an entitlement
+    bool has_lapsed = false;                  // closed because the entitlement ended
+    std::map<std::string, coverage> grants{}; // confirmed or asked ones, by subscription
 };
 
 // A person's last request for a lesson. A revoked grant also yields one, because a revoke is sticky.
@@ -99,10 +105,12 @@ struct wish
 {
     std::string subscription;
     std::string boom_media; // the lesson's first part in this subscription
+    coverage covers;        // without open_scopes
     cause because = cause::on_pass;
     std::string entitled_by; // the entitling slice; empty: no slice can end the grant
     lane way = lane::fresh;
-    bool moves = false; // to a lock, while the lesson is open in the author's subscription
+    bool moves = false;      // a group still opens all these videos to the student
+    bool is_leaving = false; // a group that opens some of these videos only until the student has moved
 };
 
 struct lesson_decision

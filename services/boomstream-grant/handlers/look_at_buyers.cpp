@@ -69,7 +69,7 @@ async::task<void> workers::look_at_list(std::int64_t course_id, std::string subs
     }
     auto work = [&](db::transaction& tx) {
         compare_list(tx, keys_, *k.course, subscription, *listed, k.asked_at);
-        note_list_read(tx, subscription);
+        note_list_read(tx, subscription, std::ssize(*listed));
     };
     co_await db_.transact(work);
 }

@@ -24,8 +24,7 @@ void workers::start_calls(lane way, std::vector<call> calls)
 }
 
 // After a crash before the request is sent, while it is in flight, or before its answer is stored,
-// buyers.asked_until passes and some instance reads the outcome back (read_back.cpp). A call is never retried
-// blindly.
+// buyers.asked_until passes and some instance repeats the call (storage/unknown_calls.hpp).
 async::task<void> workers::make(call c)
 {
     const auto awaited = awaited_.insert(c.buyer_id);
@@ -100,7 +99,7 @@ async::task<void> workers::make(call c)
 async::task<void> workers::finish_call(call_result r)
 {
     const auto way = r.made.way;
-    const bool keeps_permit = r.made.moves_to_lock && r.refused;
+    const bool keeps_permit = r.made.leaves_group && r.refused;
     if (!keeps_permit)
         budget_.finished(way);
     std::exception_ptr failure;
@@ -133,7 +132,7 @@ async::task<void> workers::settle(std::vector<call_result> results)
         }
         catch (const base::dependency_down& e) {
             // The commit is in doubt or failed; the write is idempotent, so retry it. If the daemon stops
-            // first, asked_until passes and the outcome is read from Boomstream's list.
+            // first, asked_until passes and the call is repeated.
             if (tries == 1)
                 log::warning(
                     "answers wait for the database", {{"answers", results.size()}, {"error", e.what()}});

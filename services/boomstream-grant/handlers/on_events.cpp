@@ -13,10 +13,12 @@
 #include "coursegate/events/student_enrolled.hpp"
 #include "coursegate/events/student_left.hpp"
 #include "handlers/on_requests.hpp"
+#include "storage/address_trials.hpp"
 #include "storage/audits.hpp"
 #include "storage/calls.hpp"
+#include "storage/free_videos.hpp"
 #include "storage/grant_requests.hpp"
-#include "storage/locks.hpp"
+#include "storage/group_moves.hpp"
 #include "storage/provider_health.hpp"
 
 #include <algorithm>
@@ -100,6 +102,13 @@ struct on_account_changed
     }
 };
 
+// The jobs read the catalog themselves.
+void wake_jobs(db::transaction& tx)
+{
+    tx.wake_after_commit(trials_topic);
+    tx.wake_after_commit(free_videos_topic);
+}
+
 // Media, rules, structure and the end of access concern everybody in the course.
 template <class E>
 struct on_course_changed
@@ -110,7 +119,7 @@ struct on_course_changed
     {
         auto body = [&e](db::transaction& tx) {
             forget_unused_subscriptions(tx, e.course_id);
-            follow_lock_wishes(tx, e.course_id); // before any student is given a new video's group
+            wake_jobs(tx);
             return mark_course(tx, e.course_id);
         };
         const int named = co_await db.transact(body);
@@ -133,6 +142,8 @@ struct on_course_connected
             forget_unused_subscriptions(tx, e.course_id);
             probe_at_once(tx, e.course_id);
             retry_waiting(tx, e.course_id);
+            retry_group_moves(tx, e.course_id);
+            wake_jobs(tx);
             return named;
         };
         const int named = co_await db.transact(body);

@@ -10,8 +10,9 @@
 #include "coursegate/outbox/outbox.hpp"
 #include "storage/activations.hpp"
 #include "storage/audits.hpp"
+#include "storage/awaited_lessons.hpp"
 #include "storage/buyer_requests.hpp"
-#include "storage/calls.hpp"
+#include "storage/dirty_students.hpp"
 #include "storage/foreign_buyers.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/known_requests.hpp"
@@ -21,6 +22,17 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr auto requests = "boomstream-grant.orders";
+
+// The student is at a lesson's page, and either waits for its grant or has a player that did not start.
+void attend_to_lesson(db::transaction& tx, const events::devices_requested& e)
+{
+    mark_user(tx, e.user_id, lane::fresh); // the grant may not be planned yet
+    put_awaited_lessons_first(tx, {e.user_id});
+    if (is_wait_request(tx, e.request_id))
+        end_buyer_request(tx, e.request_id, true, "The lesson's calls go first.");
+    else
+        look_at_devices(tx, e.request_id, *e.lesson_id);
+}
 
 // The consumer logs it as a dead letter.
 events::verdict refuse_unwritten()
@@ -146,10 +158,8 @@ struct on_devices_requested
                 return false;
             if (!add_buyer_request(tx, r))
                 return true;
-            if (e.lesson_id) {
-                put_lesson_first(tx, e.user_id, e.course_id, *e.lesson_id);
-                look_at_devices(tx, e.request_id, *e.lesson_id);
-            }
+            if (e.lesson_id)
+                attend_to_lesson(tx, e);
             else if (renew_activations(tx, e.user_id, e.course_id) == 0)
                 end_buyer_request(
                     tx, e.request_id, false, "Nothing of the course is open to the student at Boomstream.");

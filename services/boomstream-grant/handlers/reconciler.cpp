@@ -1,5 +1,6 @@
 #include "handlers/reconciler.hpp"
 
+#include "storage/awaited_lessons.hpp"
 #include "storage/plans.hpp"
 #include "storage/project_codes.hpp"
 #include "storage/sealed.hpp"
@@ -21,11 +22,8 @@ call first_call_of(const batch& b, const student& s, const new_buyer& n, const c
     c.user_id = s.who.user_id;
     c.course_id = course.course_id;
     c.way = n.way;
-    // A buyer that was taken over exists before a plan confirms its grant, so check buyers as well as grants.
-    const auto is_here = [&](const auto& one) { return one.subscription == n.subscription; };
-    c.replaces = std::any_of(s.buyers.begin(), s.buyers.end(), is_here) ||
-                 std::any_of(s.grants.begin(), s.grants.end(),
-                     [&](const grant& g) { return is_here(g) && g.state == grant_state::confirmed; });
+    c.scope = n.scope;
+    c.replaces = n.replaces;
     c.what.api_key = api_key;
     c.what.subscription = n.subscription;
     c.what.media = n.boom_media;
@@ -35,10 +33,22 @@ call first_call_of(const batch& b, const student& s, const new_buyer& n, const c
     return c;
 }
 
+// Skips the statement in the usual round, whose calls all go out at once.
+void prioritise_waiting_students(db::transaction& tx, const batch& b, written& w)
+{
+    const auto has_queued_call = [](const student& s) {
+        return std::ranges::count(s.buyers, buyer_state::wanted, &buyer::state) > 0;
+    };
+    if ((w.calls_wait || std::ranges::any_of(b.students, has_queued_call)) &&
+        put_awaited_lessons_first(tx, b.named))
+        w.calls_wait = w.fresh_calls_wait = true;
+}
+
 } // namespace
 
 round reconcile_round(db::transaction& tx, settings_cache& known, const base::keyring& keys, lane way,
-    int students, int permits, due_calls older, std::chrono::milliseconds asked_for)
+    int students, int permits, due_calls older, std::chrono::milliseconds asked_for,
+    const fair_shares& shares)
 {
     round out;
     bool look_for_calls = older != due_calls::no;
@@ -63,15 +73,19 @@ round reconcile_round(db::transaction& tx, settings_cache& known, const base::ke
         for (const auto& s : b.students) {
             auto p = reconcile(s, settings, b.now, new_id);
             for (const auto& n : p.buyers) {
-                auto code = codes.choose(b.codes[s.who.user_id], n.id, n.course_id, s.who.code_version);
+                auto code = codes.choose(b.codes[s.who.user_id], n.id, n.course_id, s.who.code_version,
+                    purpose_of(n.subscription, n.scope));
                 auto& first = first_codes[n.id];
                 first.hash_box = std::move(code.box);
                 first.hash_hmac = std::move(code.hmac);
-                if (!n.free || n.follows || older == due_calls::first ||
+                if (!n.free || n.follows || older == due_calls::yes ||
                     static_cast<int>(out.calls.size()) >= permits)
                     continue;
                 if (n.way == lane::backfill && !s.who.may_leave.empty())
-                    continue; // claim_calls knows whether a move to a lock may go out
+                    continue; // claim_calls knows whether a move from a group may go out
+                if (n.scope != whole_group &&
+                    !settings.at(n.course_id)->sharing_addresses.contains(n.subscription))
+                    continue; // claim_calls waits for the address trial, and chooses the address
                 const auto& course = *courses.at(n.course_id);
                 if (!course.key_works || !course.connected || course.writes_paused || course.has_ended)
                     continue;
@@ -88,6 +102,7 @@ round reconcile_round(db::transaction& tx, settings_cache& known, const base::ke
             plans.push_back(std::move(p));
         }
         auto w = write_plans(tx, b, plans, first_codes, asked_for);
+        prioritise_waiting_students(tx, b, w);
         out.confirmed = std::move(w.confirmed);
         out.settings = std::move(b.settings.fresh);
         out.fresh_calls_wait = w.fresh_calls_wait;
@@ -97,7 +112,7 @@ round reconcile_round(db::transaction& tx, settings_cache& known, const base::ke
     const int left = permits - static_cast<int>(out.calls.size());
     out.is_paused = !b.courses.empty() && b.courses.front().writes_paused;
     if (look_for_calls && left > 0) {
-        auto more = claim_calls(tx, keys, b.courses, way, left, asked_for);
+        auto more = claim_calls(tx, keys, b.courses, way, left, asked_for, shares);
         out.more_calls = more.more;
         for (auto& c : more.calls)
             out.calls.push_back(std::move(c));

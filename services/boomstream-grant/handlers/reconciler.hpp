@@ -32,12 +32,12 @@ struct round
 enum class due_calls
 {
     no,
-    yes,
-    first, // before the calls of this round's students
+    yes, // the calls of this round's students then join the queue, so that they can't take another course's turn
 };
 
 // `permits`: calls that may be claimed.
 round reconcile_round(db::transaction& tx, settings_cache& known, const base::keyring& keys, lane way,
-    int students, int permits, due_calls older, std::chrono::milliseconds asked_for);
+    int students, int permits, due_calls older, std::chrono::milliseconds asked_for,
+    const fair_shares& shares = {});
 
 } // namespace coursegate::boomstream_grant

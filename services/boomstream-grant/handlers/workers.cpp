@@ -2,10 +2,12 @@
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "storage/address_trials.hpp"
 #include "storage/buyer_requests.hpp"
 #include "storage/dirty_students.hpp"
+#include "storage/free_videos.hpp"
 #include "storage/grant_requests.hpp"
-#include "storage/lock_moves.hpp"
+#include "storage/group_moves.hpp"
 #include "storage/moved_codes.hpp"
 #include "storage/provider_health.hpp"
 
@@ -42,7 +44,7 @@ budget::settings limits_of(const budget_settings& s, const video_provider& provi
 
 workers::workers(
     async::executor ex, db::pool& db, const base::keyring& keys, video_provider& provider, worker_settings s)
-    : db_(db), keys_(keys), provider_(provider), settings_(s), known_courses_(s.groups_serve_whole_course),
+    : db_(db), keys_(keys), provider_(provider), settings_(s),
       loops_(ex), fresh_{lane::fresh, loops_.add("fresh lane", [this] { return look_at(fresh_); })},
       backfill_{lane::backfill, loops_.add("backfill lane", [this] { return look_at(backfill_); })},
       unclear_(loops_.add("unclear calls", [this] { return look_at_unclear(); })),
@@ -57,9 +59,12 @@ workers::workers(
     auto& audits = loops_.add("audits", [this] { return next_audit(); });
     audits.set_patience(however_long);
     db.on_commit(audits_topic, audits.waker());
-    auto& locks = loops_.add("locks", [this] { return next_lock(); });
-    locks.set_patience(however_long);
-    db.on_commit(locks_topic, locks.waker());
+    auto& trials = loops_.add("address trials", [this] { return next_trial(); });
+    trials.set_patience(however_long);
+    db.on_commit(trials_topic, trials.waker());
+    auto& free_videos = loops_.add("free videos", [this] { return next_free_video(); });
+    free_videos.set_patience(however_long);
+    db.on_commit(free_videos_topic, free_videos.waker());
     db.on_commit(looks_topic, unclear_.waker());
 }
 
@@ -137,14 +142,14 @@ async::task<bool> workers::turn(side& s)
     try {
         const auto claim = asked_for();
         auto body = [this, &s, &permit, students, look, claim](db::transaction& tx) {
-            const auto calls = s.catches_up ? due_calls::first : look ? due_calls::yes : due_calls::no;
-            return reconcile_round(tx, known_courses_, keys_, s.way, students, permit.calls, calls, claim);
+            const auto calls = look ? due_calls::yes : due_calls::no;
+            return reconcile_round(
+                tx, known_courses_, keys_, s.way, students, permit.calls, calls, claim, s.shares);
         };
         r = co_await db_.transact(body);
     }
     catch (...) {
-        // The commit is in doubt. If the claim was committed, its asked_until passes and the list is read
-        // back.
+        // The commit is in doubt. If the claim was committed, its asked_until passes and the call is repeated.
         budget_.unused(s.way, permit.calls);
         s.calls_may_wait = true;
         throw;
@@ -152,9 +157,10 @@ async::task<bool> workers::turn(side& s)
     known_courses_.keep(std::move(r.settings));
     count(r.confirmed);
     const int made = static_cast<int>(r.calls.size());
+    for (const auto& c : r.calls)
+        s.shares.note_call(c.course_id);
     start_calls(s.way, std::move(r.calls));
     budget_.unused(s.way, permit.calls - made);
-    s.catches_up = r.is_paused || (s.catches_up && r.more_calls);
     s.calls_may_wait = s.calls_may_wait || r.more_calls || r.is_paused;
     s.retry_in = r.more_calls ? permit.retry_in : std::chrono::microseconds{0};
     if (r.some_busy || (r.more_calls && permit.calls > 0 && made == 0))
@@ -214,10 +220,10 @@ async::task<void> workers::move_old_codes()
     co_await db_.transact(move);
 }
 
-async::task<void> workers::move_to_locks()
+async::task<void> workers::move_from_groups()
 {
     co_await db_.autocommit(end_former_buyers);
-    auto body = [this](db::transaction& tx) { move_buyers_to_locks(tx, settings_.moves_at_once); };
+    auto body = [this](db::transaction& tx) { start_group_moves(tx, settings_.moves_at_once); };
     co_await db_.transact(body);
 }
 

@@ -1,4 +1,4 @@
-// The workers reconcile dirty students, call Boomstream, store its answers, and read back unknown outcomes.
+// The workers reconcile dirty students, call Boomstream, store its answers, and repeat calls of unknown outcome.
 //
 // One loop per lane takes dirty students and due calls. Calls run concurrently with the loops; answers that
 // arrive together are stored in one transaction. Everything runs on the daemon's executor, except
@@ -16,7 +16,6 @@
 #include "coursegate/db/pool.hpp"
 #include "handlers/reconciler.hpp"
 #include "storage/audits.hpp"
-#include "storage/locks.hpp"
 #include "storage/provider_health.hpp"
 #include "storage/unknown_calls.hpp"
 #include "storage/videos.hpp"
@@ -46,7 +45,6 @@ struct worker_settings
     int students_at_once = 64;                       // fresh lane; backfill takes a quarter
     int daily_audit_budget = 100;                    // repairs of a daily audit
     int moves_at_once = 50;                          // old codes that are replaced at the same time
-    bool groups_serve_whole_course = false;          // see course_settings
 };
 
 // Must be registered before the pool starts. The constructor's arguments must outlive the object.
@@ -74,7 +72,7 @@ public:
     async::task<void> report();          // every 15 s: health rows and gauges
     async::task<void> request_daily_audits();
     async::task<void> move_old_codes();   // every 15 s, see storage/moved_codes.hpp
-    async::task<void> move_to_locks();    // every 15 s, see storage/lock_moves.hpp
+    async::task<void> move_from_groups(); // every 15 s, see storage/group_moves.hpp
     async::task<void> ask_about_videos(); // every 5 s: lengths and posters, see storage/videos.hpp
 
 private:
@@ -87,7 +85,7 @@ private:
         bool calls_may_wait = true;           // some call of this lane may be due
         std::chrono::microseconds retry_in{}; // a due call may go out after this delay
         steady::time_point next_poll{};       // when to look for due calls even without a wake-up
-        bool catches_up = false;              // after an operator's pause, the backlog goes before new passes
+        fair_shares shares{};
     };
 
     // workers.cpp
@@ -106,6 +104,7 @@ private:
 
     // read_back.cpp
     async::task<std::chrono::microseconds> look_at_unclear();
+    async::task<void> repeat_unknown_calls();
     async::task<void> read_back_all();
     async::task<void> probe_all();
     async::task<void> read_back_one(unclear_list u);
@@ -117,8 +116,10 @@ private:
     async::task<void> look_at_list(std::int64_t course_id, std::string subscription);
     async::task<void> ask_number(access buyer);
 
-    // make_locks.cpp
-    async::task<std::chrono::microseconds> next_lock();
+    // run_jobs.cpp
+    async::task<std::chrono::microseconds> next_trial();
+    async::task<std::chrono::microseconds> next_free_video();
+    async::task<std::chrono::microseconds> end_job(std::int64_t course_id, std::optional<refusal> failure);
 
     // ask_about_videos.cpp
     async::task<void> ask_about(videos_due due);
@@ -143,16 +144,14 @@ private:
     // Without batches, 2 cores open 270 videos a second instead of 970.
     async::batcher<call_result> answers_;
     async::gate calls_;
-    std::set<std::pair<std::string, lane>>
-        reading_;                       // subscriptions whose list is being read, or waits for its turn
+    std::set<std::string> reading_;     // subscriptions whose list is being read, or waits for its turn
     std::multiset<base::uuid> awaited_; // buyers with a call in flight in this process
     std::map<std::int64_t, steady::time_point> noted_; // courses noted as good
     bool stopping_ = false;
-    async::workers pictures_;                  // threads that decode posters
-    bool asks_about_videos_ = false;           // one batch at a time
-    bool writes_paused_ = false;               // by an operator, at the last check
-    steady::time_point next_look_at_wishes_{}; // for locks, in case an event was lost
-    steady::time_point next_search_{};         // for codes that several projects know
+    async::workers pictures_;          // threads that decode posters
+    bool asks_about_videos_ = false;   // one batch at a time
+    bool writes_paused_ = false;       // by an operator, at the last check
+    steady::time_point next_search_{}; // for codes that several projects know
 };
 
 } // namespace coursegate::boomstream_grant

@@ -49,7 +49,7 @@ constexpr db::statement keep_number{"access.keep_subscription_number",
 constexpr db::statement renew_buyers{"access.renew_buyers", R"(
     with open as (select b.buyer_id, b.used_up_at is not null as used_up from buyers b
       where b.user_id = $1 and b.state = 'live' and exists (select from grants g where g.user_id = b.user_id
-        and g.subscription_code = b.subscription_code and g.course_id = $2 and g.state = 'confirmed'))
+        and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.course_id = $2 and g.state = 'confirmed'))
     update buyers b set renew = true, extend = true, lane = 'fresh',
       due_at = case when b.asked_until is null then now() else b.due_at end
     from open o where o.buyer_id = b.buyer_id and (o.used_up or not exists (select from open where used_up)))"};

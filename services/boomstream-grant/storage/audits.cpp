@@ -9,7 +9,6 @@
 #include "storage/dirty_students.hpp"
 #include "storage/foreign_buyers.hpp"
 #include "storage/issued_grants.hpp"
-#include "storage/locks.hpp"
 #include "storage/sealed.hpp"
 
 #include <algorithm>
@@ -63,8 +62,6 @@ constexpr db::statement select_subscriptions{"access.select_audit_subscriptions"
     select distinct code from (select subscription_code as code from buyers where course_id = $1
       union select coalesce(m.subscription_code, c.default_subscription) from catalog.v_lesson_media m
       join catalog.v_courses c using (course_id) where m.course_id = $1
-      union select subscription_code from locks where course_id = $1 and purpose = 'students' and is_wanted
-        and ready_at is not null
       union select subscription_code from catalog.v_subscriptions where course_id = $1) s
     where code is not null order by code)"};
 
@@ -249,7 +246,7 @@ void note_subscription(
 {
     if (problem.empty())
         tx.exec(note_there, course_id, subscription);
-    else if (!remake_lock(tx, course_id, subscription))
+    else
         tx.exec(note_gone, course_id, subscription, problem);
 }
 

@@ -19,6 +19,7 @@ constexpr db::statement end_request{"access.end_buyer_request",
 constexpr db::statement name_lists{"access.name_lists_of_look", R"(
     update buyer_requests r set subscriptions = coalesce((select array_agg(distinct b.subscription_code)
         from grants g join buyers b on b.user_id = g.user_id and b.subscription_code = g.subscription_code
+          and b.scope = any (g.scopes)
         where g.user_id = r.user_id and g.course_id = r.course_id and g.lesson_id = $2 and b.state = 'live'), '{}')
     where r.request_id = $1 returning cardinality(subscriptions) as n)"};
 
@@ -35,6 +36,10 @@ constexpr db::statement strike_list{"access.strike_list", R"(
       state = case when cardinality(array_remove(subscriptions, $1)) = 0 then 'done' else state end,
       detail = case when cardinality(array_remove(subscriptions, $1)) = 0 then 'Looked up.' else detail end
     where kind = 'look' and state = 'pending' and $1 = any (subscriptions))"};
+
+constexpr db::statement delay_next_list{"access.delay_next_list", R"(
+    update subscription_lists set next_at = greatest(next_at, now() + $2::bigint * interval '1 millisecond')
+    where subscription_code = $1)"};
 
 constexpr db::statement end_renewed{"access.end_renewals", R"(
     update buyer_requests r set state = 'done', detail = 'New devices are there.', at = now()
@@ -80,9 +85,10 @@ std::vector<wanted_list> take_wanted_lists(db::transaction& tx)
     return out;
 }
 
-void note_list_read(db::transaction& tx, const std::string& subscription)
+void note_list_read(db::transaction& tx, const std::string& subscription, std::int64_t buyers)
 {
     tx.exec(strike_list, subscription);
+    tx.exec(delay_next_list, subscription, buyers);
 }
 
 void end_renewals(db::transaction& tx)

@@ -41,8 +41,9 @@ struct wanted_list
     std::string subscription;
 };
 std::vector<wanted_list> take_wanted_lists(db::transaction& tx);
-// Records that the list was read, and stored in this transaction.
-void note_list_read(db::transaction& tx, const std::string& subscription);
+// Records that the list was read, and stored in this transaction. A long list is expensive, so the next one
+// waits a second for each 1,000 buyers.
+void note_list_read(db::transaction& tx, const std::string& subscription, std::int64_t buyers);
 
 // Marks requests for new devices as done once their calls are made.
 void end_renewals(db::transaction& tx);

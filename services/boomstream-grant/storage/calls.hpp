@@ -1,18 +1,19 @@
 // Calls to Boomstream as rows: claimed before they go out, settled when their outcome is known.
 //
 //   claim    buyers.asked_until = now() + deadline + 10 s, committed before the call. Until then nobody else
-//            touches the (student, subscription); an index allows one call in flight for it.
+//            touches the (student, subscription, scope); an index allows one call in flight for it.
 //   settle   one transaction: what the buyer is now, what becomes of the grants that wait for it, their events.
 //   unknown  a crash, a lost answer: see unknown_calls.hpp.
 //
 // Crash before the claim's commit: nothing happened. Crash after that commit, or between the call and the
-// settling commit: asked_until passes, and the list is read. Settling is idempotent, because it matches the
+// settling commit: asked_until passes, and the call is repeated. Settling is idempotent, because it matches the
 // call's flight number.
 #pragma once
 
 #include "clients/video_provider.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
+#include "domain/fair_shares.hpp"
 #include "storage/confirmations.hpp"
 #include "storage/course_settings.hpp"
 
@@ -41,15 +42,16 @@ struct call
     base::uuid user_id{};
     std::int64_t course_id = 0;
     lane way = lane::fresh;
-    // Some grant of this (student, subscription) is confirmed already: a rotation or a repair.
+    std::string scope = whole_group;
+    // A grant that needs the buyer is confirmed already: a rotation, a repair, or a video added to an open lesson.
     bool replaces = false;
     bool moves = false;         // see moved_codes.hpp
-    bool moves_to_lock = false; // see lock_moves.hpp
+    bool leaves_group = false;  // see group_moves.hpp
     bool is_first_move = false; // of those, and Boomstream's list must confirm it
     access what;                // for a revoke only key, subscription and hash count
 };
 
-// The e-mail address used when Boomstream keeps another code for the student's real address. Each buyer has
+// The e-mail address used when the student's real address cannot hold one more code. Each buyer has
 // its own address, because the old buyer still exists after a rotation. No mail goes there: we turn
 // Boomstream's notifications off.
 std::string made_up_address(const base::uuid& buyer_id);
@@ -70,16 +72,15 @@ struct claimed
 
 // Claims up to `limit` calls that are due in this lane. Courses whose key does not work or can't be opened
 // are skipped (check_keys tells the author). Students whose row another transaction has locked are left for a
-// later round.
+// later round. Courses take turns in the order of `shares`; note the calls there after the commit.
 claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses,
-    lane way, int limit, std::chrono::milliseconds asked_for);
+    lane way, int limit, std::chrono::milliseconds asked_for, const fair_shares& shares = {});
+
+// Marks the grants as asked that wait for the buyers $1 (uuid[]), whose calls have just been claimed.
+extern const db::statement ask_waiting_grants;
 
 // Makes the course's calls that wait for a person due again. Call it when the course's connection changes.
 void retry_waiting(db::transaction& tx, std::int64_t course_id);
-
-// The student is looking at the lesson: its waiting calls go before the rest of what they bought.
-void put_lesson_first(
-    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id);
 
 // Whether this lane has a dirty student or a due call.
 bool anything_waits(db::transaction& tx, lane way);
@@ -89,7 +90,7 @@ struct settling
     std::vector<confirmation> confirmed;
     int failed = 0, revoked = 0;
     std::set<std::int64_t> good, bad; // courses whose health was noted
-    bool unknown = false;             // some outcome has to be read back
+    bool unknown = false;             // some call has no trusted outcome yet
     bool calls_wait = false;          // some call is due again, now or later
 };
 

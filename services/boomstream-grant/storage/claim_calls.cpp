@@ -19,24 +19,26 @@ namespace {
 // or ended course opens nothing new, but its revokes and changes of the end date still go out.
 constexpr db::statement select_due{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
-      select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.state,
+      select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.flight, b.due_at, b.follows
       from buyers b where b.course_id = c.course_id and b.lane = $3 and b.due_at <= now()
         and (c.connected or b.state in ('closing', 'live')) and b.asked_until is null
         -- The refusal of the key that made this call due may be newer than the list of courses.
         and not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)
         and not exists (select from buyers o where o.user_id = b.user_id
-          and o.subscription_code = b.subscription_code
+          and o.subscription_code = b.subscription_code and o.scope = b.scope
           and o.asked_until is not null)
         -- A buyer about to be deleted may have the code that this one is to be added with: first the one, then
         -- the other.
         and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
-            and o.subscription_code = b.subscription_code and o.state = 'closing'
+            and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
             and coalesce(o.hash_hmac = b.hash_hmac, true)))
-        -- Moves to locks wait for the course's first move, and for a person once one has failed.
+        and (b.scope = '*' or b.state <> 'wanted' or b.subscription_code = any (array(
+          select subscription_code from address_trials a where a.course_id = c.course_id and a.admits_buyers)))
+        -- Moves from a group wait for the course's first move, and for a person once one has failed.
         and (b.lane = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
           and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
-            and o.buyer_id < b.buyer_id))))
+            and o.is_untried and o.buyer_id < b.buyer_id))))
       order by b.follows, b.due_at limit $4 for update of b skip locked) d)",
     false};
 
@@ -52,50 +54,38 @@ constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
     " where course_id = $1 and state = 'wanted' and due_at is null and asked_until is null"};
 
-// Skips a buyer that a worker holds: its call is about to go out anyway. A move can wait, unless the video
-// has left the subscription in which the student had it.
-constexpr db::statement put_first{"access.put_lesson_first", R"(
-    update buyers set follows = false, lane = 'fresh' where buyer_id in (select b.buyer_id from buyers b
-      join grants g on g.user_id = b.user_id and g.subscription_code = b.subscription_code
-      where g.user_id = $1 and g.course_id = $2 and g.lesson_id = $3 and g.state = 'wanted'
-        and (not g.moves or exists (select from locks l where l.course_id = g.course_id
-          and l.subscription_code = g.subscription_code and l.left_former))
-        and b.state = 'wanted' for update of b skip locked))"};
-
 constexpr db::statement lock_free_students{"access.lock_free_students",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
 
 constexpr db::statement select_call_parts{"access.select_call_parts", R"(
-    select b.buyer_id, b.hash_box, b.ends_at, b.alias, b.moved_from is not null as moves, u.email,
+    select b.buyer_id, b.hash_box, b.ends_at, b.moved_from is not null as moves, u.email,
       case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.activations_most, 0), 0) end as activations,
       exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
-        and g.state = 'confirmed') as replaces,
+        and b.scope = any (g.scopes) and g.state = 'confirmed') or exists (select from buyers o where o.user_id = b.user_id
+        and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'live') as replaces,
       case when b.lane = 'backfill' then (select bool_or(is_untried) from moving_buyers m where m.buyer_id = b.buyer_id)
-        end as is_first_move -- null: no move to a lock
+        end as is_first_move -- null: no move from a group
     from buyers b left join accounts.v_users u using (user_id) left join subscription_lists l using (subscription_code)
     where b.buyer_id = any($1::uuid[]))"};
 
 // Checks again for a call in flight for the same student and subscription: the first check ran before the
-// student's row was locked.
+// student's row was locked. The first call decides the buyer's address for good.
 constexpr db::statement start_flights{"access.start_flights", R"(
     update buyers b set state = case when b.state = 'wanted' then 'asked' else b.state end,
       due_at = null, follows = false, flight = b.flight + 1, asked_at = clock_timestamp(),
-      asked_until = now() + $3::bigint * interval '1 millisecond', read_from = null
+      asked_until = now() + $3::bigint * interval '1 millisecond', read_from = null,
+      failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.asked_at) end,
+      alias = b.alias or (b.scope <> '*' and b.flight = 0 and b.state = 'wanted' and not exists (select from address_trials a
+        where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.shares_address))
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
     where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is null
       and not exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code
+        and o.subscription_code = b.subscription_code and o.scope = b.scope
         and o.asked_until is not null)
       and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
-          and o.subscription_code = b.subscription_code and o.state = 'closing'
+          and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
           and coalesce(o.hash_hmac = b.hash_hmac, true)))
-    returning b.buyer_id, b.flight)"};
-
-constexpr db::statement ask_waiting_grants{"access.ask_waiting_grants", R"(
-    update grants g set state = 'asked', asked_at = clock_timestamp(),
-      asked_until = now() + $3::bigint * interval '1 millisecond',
-      next_try_at = null, changed_at = now() from unnest($1::uuid[], $2::text[]) as t (user_id, code)
-    where g.user_id = t.user_id and g.subscription_code = t.code and g.state in ('wanted', 'failed'))"};
+    returning b.buyer_id, b.flight, b.alias)"};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
 // codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
@@ -105,10 +95,17 @@ constexpr db::statement drop_codeless{"access.drop_buyers_without_code",
 
 // Postpones calls that can't be made with the stored data.
 constexpr db::statement put_off{"access.put_off_calls", R"(
-    update buyers set due_at = now() + interval '10 minutes', reason = $2
+    update buyers set due_at = now() + interval '10 minutes', reason = $2, misses = misses + 1
     where buyer_id = any($1::uuid[]) and asked_until is null)"};
 
 } // namespace
+
+constexpr db::statement ask_waiting_grants{"access.ask_waiting_grants", R"(
+    update grants g set state = 'asked', asked_at = clock_timestamp(), asked_until = b.asked_until, next_try_at = null,
+      changed_at = now()
+    from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
+    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
+      and g.state in ('wanted', 'failed'))"};
 
 std::string_view to_string(call_kind k)
 {
@@ -138,6 +135,7 @@ due_order read_due_calls(const pqxx::result& rows, lane way)
         c.flight = get<int>(row, "flight");
         c.way = way;
         c.what.subscription = get<std::string>(row, "subscription_code");
+        c.scope = get<std::string>(row, "scope");
         c.what.media = get<std::string>(row, "boom_media");
         const auto state = parse_buyer_state(get<std::string>(row, "state"));
         c.kind = state == buyer_state::closing ? call_kind::revoke
@@ -148,17 +146,29 @@ due_order read_due_calls(const pqxx::result& rows, lane way)
     return all;
 }
 
+std::vector<call> in_fair_order(const due_order& all, const fair_shares& shares)
+{
+    std::vector<fair_shares::due_call> due;
+    std::vector<const call*> calls;
+    for (const auto& [key, c] : all) {
+        due.push_back({c.course_id, key.first});
+        calls.push_back(&c);
+    }
+    std::vector<call> out;
+    for (const auto i : shares.order(due))
+        out.push_back(*calls[i]);
+    return out;
+}
+
 void read_call_parts(const pqxx::row& row, call& c)
 {
     c.replaces = get<bool>(row, "replaces");
     c.moves = c.kind == call_kind::grant && get<bool>(row, "moves");
     const auto is_first_move = get_optional<bool>(row, "is_first_move");
-    c.moves_to_lock = is_first_move.has_value();
+    c.leaves_group = is_first_move.has_value();
     c.is_first_move = is_first_move.value_or(false);
     c.what.ends_at = get<base::time_point>(row, "ends_at");
-    c.what.has_alias = get<bool>(row, "alias");
-    c.what.email =
-        c.what.has_alias ? made_up_address(c.buyer_id) : get_optional<std::string>(row, "email").value_or("");
+    c.what.email = get_optional<std::string>(row, "email").value_or("");
     if (const auto n = get_optional<int>(row, "activations"); n && c.kind == call_kind::extend)
         c.what.activations = *n > 0 ? *n : usual_activations;
 }
@@ -168,27 +178,27 @@ std::vector<call> start_calls(db::transaction& tx, const flights& f, std::map<ba
     std::chrono::milliseconds asked_for)
 {
     const std::int64_t claim_ms = asked_for.count();
-    std::vector<std::string> codes;
-    std::vector<base::uuid> users;
+    std::vector<base::uuid> added;
     std::vector<call> out;
     for (const auto& row : tx.exec(start_flights, f.ids, f.numbers, claim_ms)) {
         auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
         c.flight = get<int>(row, "flight");
-        if (c.kind == call_kind::grant) {
-            users.push_back(c.user_id);
-            codes.push_back(c.what.subscription);
-        }
+        c.what.has_alias = get<bool>(row, "alias");
+        if (c.what.has_alias)
+            c.what.email = made_up_address(c.buyer_id);
+        if (c.kind == call_kind::grant)
+            added.push_back(c.buyer_id);
         out.push_back(std::move(c));
     }
-    if (!users.empty())
-        tx.exec(ask_waiting_grants, users, codes, claim_ms);
+    if (!added.empty())
+        tx.exec(ask_waiting_grants, added);
     return out;
 }
 
 } // namespace
 
 claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses,
-    lane way, int limit, std::chrono::milliseconds asked_for)
+    lane way, int limit, std::chrono::milliseconds asked_for, const fair_shares& shares)
 {
     claimed out;
     if (limit <= 0)
@@ -215,12 +225,13 @@ claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::v
         return out;
     out.more = static_cast<int>(all.size()) >= limit;
 
-    // Longest waiting first over all courses, and one call per (student, subscription).
-    std::set<std::pair<base::uuid, std::string>> taken;
+    // One call per (student, subscription, scope).
+    std::set<std::tuple<base::uuid, std::string, std::string>> taken;
     std::vector<base::uuid> users, buyer_ids;
     std::map<base::uuid, call> chosen;
-    for (auto& [due_at, c] : all) {
-        if (static_cast<int>(chosen.size()) == limit || !taken.emplace(c.user_id, c.what.subscription).second)
+    for (auto& c : in_fair_order(all, shares)) {
+        if (static_cast<int>(chosen.size()) == limit ||
+            !taken.emplace(c.user_id, c.what.subscription, c.scope).second)
             continue;
         users.push_back(c.user_id);
         buyer_ids.push_back(c.buyer_id);
@@ -272,13 +283,6 @@ void retry_waiting(db::transaction& tx, std::int64_t course_id)
         tx.wake_after_commit(fresh_topic);
         tx.wake_after_commit(backfill_topic);
     }
-}
-
-void put_lesson_first(
-    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
-{
-    if (tx.exec(put_first, user_id, course_id, lesson_id).affected_rows() > 0)
-        tx.wake_after_commit(fresh_topic);
 }
 
 bool anything_waits(db::transaction& tx, lane way)

@@ -67,11 +67,6 @@ struct settings_read
 class settings_cache
 {
 public:
-    // The argument: see course_settings.
-    explicit settings_cache(bool groups_serve_whole_course = false)
-        : groups_serve_whole_course_(groups_serve_whole_course)
-    {}
-
     // The settings of each course in `wanted`. Writes media_since for videos seen for the first time.
     settings_read get(
         db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& wanted);
@@ -81,7 +76,6 @@ public:
     void keep(std::vector<kept_settings> fresh);
 
 private:
-    bool groups_serve_whole_course_;
     std::mutex mutex_;
     std::map<std::int64_t, kept_settings> known_;
 };

@@ -17,7 +17,7 @@ constexpr int students_at_once = 500;
 constexpr db::statement select_shared{"access.select_shared_codes", R"(
     select b.user_id, b.hash_hmac from buyers b
     join unnest($1::bigint[], $2::text[]) as p (course_id, project) using (course_id)
-    where b.state = 'live' and b.move_at is null and b.hash_hmac is not null
+    where b.state = 'live' and b.move_at is null and b.hash_hmac is not null and b.scope = '*'
     group by b.user_id, b.hash_hmac having count(distinct p.project) > 1 limit $3)"};
 
 constexpr db::statement lock_students{"access.lock_students_of_moves",
@@ -59,7 +59,7 @@ constexpr db::statement select_to_move{"access.select_codes_to_move", R"(
 
 constexpr db::statement select_codes{"access.select_codes_of_students", R"(
     select buyer_id, user_id, course_id, code_version, hash_box, move_at is not null as is_shared from buyers
-    where user_id = any($1::uuid[]) and state <> 'gone' and hash_box is not null)"};
+    where user_id = any($1::uuid[]) and state <> 'gone' and hash_box is not null and scope = '*')"};
 
 constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version,
@@ -77,7 +77,7 @@ constexpr db::statement note_stopped{"access.note_code_moves_stopped", R"(
       course_id = (select course_id from buyers where buyer_id = $1) where state <> 'stopped')"};
 
 constexpr db::statement forget_waiting{"access.forget_waiting_moves",
-    "delete from buyers where moved_from is not null and state = 'wanted' and asked_until is null"};
+    "delete from buyers where moved_from is not null and state = 'wanted' and not is_uncertain"};
 
 constexpr db::statement forget_moves{"access.forget_moved_buyers", R"(
     with gone as (delete from buyers b using unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)

@@ -6,13 +6,13 @@
 // access.v_findings); it begins again, with one buyer, after an operator has paused and resumed writes.
 //
 //   live, shared   →  a second buyer is wanted, in the backfill lane; it gets no call while new passes wait
-//   asked          →  the list decides, whatever the answer; until then pages use the old code
+//   asked          →  after a success the list decides; until then pages use the old code
 //   there          →  the new buyer is live; the old buyer stays until the student has watched with the new
 //                     code, or for 30 days
 //   gone
 //
 // Crash before a commit: nothing has happened, and the next step finds the same buyers. Crash after a call,
-// before its answer is stored: asked_until passes and the list decides, as for all calls. Crash after the
+// before its answer is stored: asked_until passes and the call is repeated, like all calls. Crash after the
 // switch: the old buyer's row holds the due time of its deletion.
 #pragma once
 

@@ -2,7 +2,10 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "storage/calls.hpp"
 #include "storage/issued_grants.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
@@ -29,20 +32,20 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
           boom_media,
           stepik_user_id, state, cause, lane, passed_after, passed_before, seen_at, wanted_at, asked_at,
           asked_until,
-          confirmed_at, buyer_id, end_date, entitled_by, moves)
+          confirmed_at, buyer_id, end_date, entitled_by, moves, videos, scopes, open_scopes)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
         t.state, t.cause,
         t.lane, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
         case when t.state = 'asked' then clock_timestamp() end,
         case when t.state = 'asked' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
-        t.moves
+        t.moves, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.open_scopes, ',')
       from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
           $8::text[],
           $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
-          $16::text[], $17::boolean[]) as t (grant_id, user_id,
+          $16::text[], $17::boolean[], $18::text[], $19::text[], $20::text[]) as t (grant_id, user_id,
           course_id, lesson_id, code, media, stepik_user_id, state, cause, lane, passed_after, passed_before,
-          seen_at, buyer_id, entitled_by, moves)
+          seen_at, buyer_id, entitled_by, moves, videos, scopes, open_scopes)
       left join buyers b on b.buyer_id = t.buyer_id
       returning g.*) select * from i where state = 'confirmed')"};
 
@@ -90,11 +93,11 @@ constexpr db::statement change_media{"access.change_grant_media", R"(
     from unnest($1::uuid[], $2::text[]) as t (grant_id, media)
     where g.grant_id = t.grant_id)"};
 
-constexpr db::statement ask_grants{"access.ask_grants", R"(
-    update grants g set state = 'asked', asked_at = clock_timestamp(),
-      asked_until = now() + $3::bigint * interval '1 millisecond',
-      next_try_at = null, changed_at = now() from unnest($1::uuid[], $2::text[]) as t (user_id, code)
-    where g.user_id = t.user_id and g.subscription_code = t.code and g.state in ('wanted', 'failed'))"};
+constexpr db::statement change_coverage{"access.change_grant_coverage", R"(
+    update grants g set videos = string_to_array(t.videos, ','), scopes = string_to_array(t.scopes, ','),
+      open_scopes = string_to_array(t.open_scopes, ','), changed_at = now()
+    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, videos, scopes, open_scopes)
+    where g.grant_id = t.grant_id)"};
 
 constexpr db::statement delete_grants{
     "access.withdraw_grants", "delete from grants where grant_id = any($1::uuid[]) and state <> 'asked'"};
@@ -121,24 +124,29 @@ constexpr db::statement reopen_grants{"access.reopen_grants",
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane,
         code_version, hash_box, hash_hmac, ends_at,
-        due_at, flight, asked_at, asked_until, follows)
+        due_at, flight, asked_at, asked_until, follows, scope)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'asked'
       else 'wanted' end, t.lane,
       t.code_version, t.hash_box, t.hash_hmac, t.ends_at,
       case when not t.asked then now() - (cardinality($1::uuid[]) - t.nth) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
-      case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.follows
+      case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.follows, t.scope
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
         $8::bytea[], $9::bytea[],
-        $10::timestamptz[], $11::boolean[], $13::boolean[]) with ordinality as t (buyer_id, user_id, course_id, code, media, lane,
-        code_version, hash_box, hash_hmac, ends_at, asked, follows, nth))"};
+        $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
+      with ordinality as t (buyer_id, user_id, course_id, code, media, lane,
+        code_version, hash_box, hash_hmac, ends_at, asked, follows, scope, nth))"};
 
-// A buyer whose lessons have moved to their locks stays for a while: see lock_moves.hpp.
+constexpr db::statement change_moves{"access.change_moves", R"(
+    update buyers b set must_move = t.must_move, may_move = false
+    from unnest($1::uuid[], $2::boolean[]) as t (buyer_id, must_move) where b.buyer_id = t.buyer_id)"};
+
+// The buyer of a group that the student has left stays for a while: see group_moves.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
     update buyers set state = 'closing', lane = $2, failures = 0, misses = 0,
       due_at = now() + case when may_move and $2 = 'backfill' then interval '30 days' else interval '0' end,
       settled_at = now()
-    where buyer_id = any($1::uuid[]) and (state = 'live' or (state = 'closing' and due_at > now())))"};
+    where buyer_id = any($1::uuid[]) and (state in ('live', 'wanted') or (state = 'closing' and due_at > now())))"};
 
 // Such a buyer opens every video of its group, so it goes as soon as one lesson closes.
 constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
@@ -152,7 +160,7 @@ constexpr db::statement reopen_buyers{"access.reopen_buyers",
     " settled_at = now()"
     " where buyer_id = any($1::uuid[]) and state = 'closing' and asked_until is null"};
 
-// Drops buyers that were never asked for, or whose call had no effect according to Boomstream's list.
+// Drops buyers that were never asked for, or whose calls are known to have had no effect.
 constexpr db::statement drop_buyers{"access.drop_buyers",
     "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and asked_until is null"};
 
@@ -166,7 +174,7 @@ constexpr db::statement hurry_buyers{"access.hurry_buyers", R"(
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement move_ends{"access.move_ends", R"(
-    update buyers b set ends_at = t.ends_at, extend = b.state <> 'wanted',
+    update buyers b set ends_at = t.ends_at, extend = b.state <> 'wanted' or b.is_uncertain,
       lane = case when b.state = 'live' and not b.extend then 'backfill' else b.lane end,
       due_at = case when b.state = 'live' and b.asked_until is null
         then least(now(), least(b.ends_at, t.ends_at) - interval '30 days') else b.due_at end
@@ -179,6 +187,19 @@ constexpr db::statement update_requests{"access.answer_orders", R"(
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (request_id, state, detail)
     where r.request_id = t.request_id and (r.state, r.detail) is distinct from (t.state, t.detail))"};
 
+// unnest() cannot return an array for each row, so the lists are sent as text with commas.
+struct coverage_columns
+{
+    std::vector<std::string> videos, scopes, open_scopes;
+
+    void add(const coverage& c)
+    {
+        videos.push_back(fmt::to_string(fmt::join(c.videos, ",")));
+        scopes.push_back(fmt::to_string(fmt::join(c.scopes, ",")));
+        open_scopes.push_back(fmt::to_string(fmt::join(c.open_scopes, ",")));
+    }
+};
+
 // Columns of one statement, filled row by row.
 struct grant_columns
 {
@@ -187,13 +208,14 @@ struct grant_columns
     std::vector<std::string> codes, media, states, causes, entitled_by, lanes;
     std::vector<std::optional<base::time_point>> after, before, seen;
     std::vector<bool> moves;
+    coverage_columns covers;
 };
 
 struct buyer_columns
 {
     std::vector<base::uuid> ids, users;
     std::vector<std::int64_t> courses, versions;
-    std::vector<std::string> codes, media, lanes, boxes, hmacs;
+    std::vector<std::string> codes, media, scopes, lanes, boxes, hmacs;
     std::vector<std::optional<base::time_point>> ends;
     std::vector<bool> asked, follows;
 };
@@ -273,6 +295,14 @@ public:
             media_of_.push_back(r.grant_id);
             new_media_.push_back(r.boom_media);
         }
+        for (const auto& c : p.coverages) {
+            coverage_of_.push_back(c.grant_id);
+            coverages_.add(c.covers);
+        }
+        for (const auto& m : p.move_changes) {
+            move_of_.push_back(m.buyer_id);
+            must_move_.push_back(m.must_move);
+        }
         revoked_.add(p.revoked);
         closing_.add(p.closings);
         append(buyers_closed_, p.buyers_to_close);
@@ -328,10 +358,10 @@ public:
     }
 
 private:
-    // Returns the subscriptions whose call goes out right after the commit.
-    std::set<std::string> add_buyers(const student& s, const plan& p)
+    // Returns the buyers whose call goes out right after the commit.
+    std::vector<const new_buyer*> add_buyers(const student& s, const plan& p)
     {
-        std::set<std::string> codes_asked;
+        std::vector<const new_buyer*> asked;
         for (const auto& n : p.buyers) {
             const auto& code = codes_.at(n.id);
             coming_.ids.push_back(n.id);
@@ -339,6 +369,7 @@ private:
             coming_.courses.push_back(n.course_id);
             coming_.codes.push_back(n.subscription);
             coming_.media.push_back(n.boom_media);
+            coming_.scopes.push_back(n.scope);
             coming_.lanes.emplace_back(to_string(n.way));
             coming_.versions.push_back(s.who.code_version);
             coming_.boxes.push_back(code.hash_box);
@@ -347,25 +378,28 @@ private:
             coming_.asked.push_back(code.is_asked);
             coming_.follows.push_back(n.follows);
             if (code.is_asked)
-                codes_asked.insert(n.subscription);
+                asked.push_back(&n);
             else {
                 out_.calls_wait = true;
                 out_.fresh_calls_wait = out_.fresh_calls_wait || n.way == lane::fresh;
             }
         }
-        return codes_asked;
+        return asked;
     }
 
-    void add_grants(const student& s, const plan& p, const std::set<std::string>& codes_asked)
+    void add_grants(const student& s, const plan& p, const std::vector<const new_buyer*>& asked)
     {
         std::unordered_map<base::uuid, base::uuid> confirmed;
         for (const auto& c : p.confirmed)
             confirmed.emplace(c.grant_id, c.buyer_id);
         for (const auto& n : p.grants) {
             const auto c = confirmed.find(n.id);
-            const auto state = c != confirmed.end()                   ? grant_state::confirmed
-                               : codes_asked.contains(n.subscription) ? grant_state::asked
-                                                                      : grant_state::wanted;
+            const bool is_asked = std::ranges::any_of(asked, [&](const new_buyer* b) {
+                return b->subscription == n.subscription && n.covers.needs(b->scope);
+            });
+            const auto state = c != confirmed.end() ? grant_state::confirmed
+                               : is_asked           ? grant_state::asked
+                                                    : grant_state::wanted;
             fresh_.ids.push_back(n.id);
             fresh_.users.push_back(s.who.user_id);
             fresh_.courses.push_back(n.course_id);
@@ -377,6 +411,7 @@ private:
             fresh_.causes.emplace_back(to_string(n.because));
             fresh_.entitled_by.push_back(n.entitled_by);
             fresh_.moves.push_back(n.moves);
+            fresh_.covers.add(n.covers);
             fresh_.lanes.emplace_back(to_string(n.way));
             fresh_.after.push_back(n.clocks ? n.clocks->after : std::nullopt);
             fresh_.before.push_back(n.clocks ? n.clocks->before : std::nullopt);
@@ -389,15 +424,12 @@ private:
             confirmed_.push_back(grant_id);
             confirmed_with_.push_back(buyer_id);
         }
-        // Existing grants share the call of their subscription.
-        for (const auto& code : codes_asked) {
-            const bool old = std::any_of(s.grants.begin(), s.grants.end(),
-                [&](const grant& g) { return g.subscription == code && g.state != grant_state::confirmed; });
-            if (old) {
-                asking_users_.push_back(s.who.user_id);
-                asking_codes_.push_back(code);
-            }
-        }
+        // Existing grants may wait for the same calls.
+        for (const auto* b : asked)
+            if (std::ranges::any_of(s.grants, [&](const grant& g) {
+                    return g.subscription == b->subscription && g.state != grant_state::confirmed;
+                }))
+                asked_buyers_.push_back(b->id);
     }
 
     // Queues a statement. The statements run together, in this order, so none may need another's result.
@@ -428,7 +460,9 @@ private:
             put(insert_buyers, coming_.ids, coming_.users, coming_.courses, coming_.codes, coming_.media,
                 coming_.lanes, coming_.versions, db::byte_arrays(coming_.boxes),
                 db::byte_arrays(coming_.hmacs), db::times(coming_.ends), coming_.asked, claim_ms_,
-                coming_.follows);
+                coming_.follows, coming_.scopes);
+        if (!move_of_.empty())
+            put(change_moves, move_of_, must_move_);
     }
 
     void write_grants()
@@ -449,13 +483,16 @@ private:
             put(change_media, media_of_, new_media_);
         if (!reopened_.empty())
             put(reopen_grants, reopened_);
-        if (!asking_users_.empty())
-            put(ask_grants, asking_users_, asking_codes_, claim_ms_);
+        if (!coverage_of_.empty())
+            put(change_coverage, coverage_of_, coverages_.videos, coverages_.scopes, coverages_.open_scopes);
+        if (!asked_buyers_.empty())
+            put(ask_waiting_grants, asked_buyers_);
         if (!fresh_.ids.empty())
             issuing_.push_back(put(insert_grants, fresh_.ids, fresh_.users, fresh_.courses, fresh_.lessons,
                 fresh_.codes, fresh_.media, fresh_.stepik_ids, fresh_.states, fresh_.causes, fresh_.lanes,
                 db::times(fresh_.after), db::times(fresh_.before), db::times(fresh_.seen), fresh_.buyers,
-                claim_ms_, fresh_.entitled_by, fresh_.moves));
+                claim_ms_, fresh_.entitled_by, fresh_.moves, fresh_.covers.videos, fresh_.covers.scopes,
+                fresh_.covers.open_scopes));
         if (!confirmed_.empty())
             issuing_.push_back(put(confirm_grants, confirmed_, confirmed_with_));
         if (!closing_.ids.empty()) {
@@ -494,8 +531,10 @@ private:
     std::vector<base::uuid> again_, raised_, regranted_, restored_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
     std::vector<base::uuid> confirmed_, confirmed_with_;
-    std::vector<base::uuid> media_of_, asking_users_;
-    std::vector<std::string> new_media_, asking_codes_;
+    std::vector<base::uuid> media_of_, asked_buyers_, coverage_of_, move_of_;
+    std::vector<std::string> new_media_;
+    coverage_columns coverages_;
+    std::vector<bool> must_move_;
 };
 
 // Refuses requests for user ids without an account.

@@ -52,6 +52,11 @@ base::secret free_code(db::transaction& tx, const base::keyring& keys)
 
 } // namespace
 
+std::string purpose_of(const std::string& subscription, const std::string& scope)
+{
+    return scope == whole_group ? "" : subscription + "/" + scope;
+}
+
 std::string hmac_of_code(const base::keyring& keys, const base::secret& code)
 {
     return keys.hmac("buyer_hash", code.expose());
@@ -70,12 +75,12 @@ const std::string& project_codes::project_of(std::int64_t course_id)
     return it->second;
 }
 
-project_code project_codes::choose(
-    std::vector<known_code>& known, const base::uuid& buyer_id, std::int64_t course_id, int code_version)
+project_code project_codes::choose(std::vector<known_code>& known, const base::uuid& buyer_id,
+    std::int64_t course_id, int code_version, const std::string& purpose)
 {
     project_code out;
     for (const auto& k : known) {
-        if (k.is_shared || k.code_version != code_version)
+        if (k.is_shared || k.code_version != code_version || k.purpose != purpose)
             continue;
         const bool same_project =
             k.course_id == course_id ||
@@ -91,7 +96,7 @@ project_code project_codes::choose(
         out.code = free_code(tx_, keys_);
     out.box = seal_hash(keys_, buyer_id, out.code);
     out.hmac = hmac_of_code(keys_, out.code);
-    known.push_back({buyer_id, course_id, code_version, false, out.box});
+    known.push_back({buyer_id, course_id, code_version, false, out.box, purpose});
     return out;
 }
 

@@ -1,6 +1,6 @@
 // The codes with which students watch at Boomstream. A student has a separate code, nine random digits, in
 // each project (an author's key). A code read from one project opens nothing in other projects and can't sign
-// in here.
+// in here. That code serves all groups of the project. In a single subscription each video has its own code.
 //
 // A code is created with its first buyer, in the transaction that inserts the buyer and locks the student's
 // row. It is stored sealed in the buyer's row and nowhere else. Crash before the commit: the code was never
@@ -26,7 +26,11 @@ struct known_code
     int code_version = 0;
     bool is_shared = false; // other projects know the code, so no further buyer gets it
     std::string box;
+    std::string purpose{}; // see purpose_of()
 };
+
+// Buyers of one student and project share a code if they have the same purpose. Empty for all groups.
+std::string purpose_of(const std::string& subscription, const std::string& scope);
 
 struct project_code
 {
@@ -48,8 +52,8 @@ public:
 
     // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known`
     // holds the student's codes; the chosen code is appended.
-    project_code choose(
-        std::vector<known_code>& known, const base::uuid& buyer_id, std::int64_t course_id, int code_version);
+    project_code choose(std::vector<known_code>& known, const base::uuid& buyer_id, std::int64_t course_id,
+        int code_version, const std::string& purpose = {});
 
     // Courses with the same key are one project. Empty: the course has no readable key.
     const std::string& project_of(std::int64_t course_id);

@@ -44,6 +44,20 @@ base::secret open_key(const base::keyring& keys, const course_row& course, std::
     return {};
 }
 
+writable_courses open_writable(const base::keyring& keys, const std::vector<course_row>& courses)
+{
+    writable_courses out;
+    for (const auto& c : courses) {
+        std::string problem;
+        auto key = c.key_works && !c.writes_paused ? open_key(keys, c, problem) : base::secret();
+        if (key.empty())
+            continue;
+        out.ids.push_back(c.course_id);
+        out.api_keys.emplace(c.course_id, std::move(key));
+    }
+    return out;
+}
+
 std::string seal_hash(const base::keyring& keys, const base::uuid& buyer_id, const base::secret& hash)
 {
     const auto row = base::to_string(buyer_id);

@@ -13,6 +13,14 @@ namespace coursegate::boomstream_grant {
 // the author.
 base::secret open_key(const base::keyring& keys, const course_row& course, std::string& problem);
 
+// The courses for which calls that change something at Boomstream may go out now.
+struct writable_courses
+{
+    std::vector<std::int64_t> ids;
+    std::map<std::int64_t, base::secret> api_keys;
+};
+writable_courses open_writable(const base::keyring& keys, const std::vector<course_row>& courses);
+
 // Seal and open the code that a buyer was added with. Errors: base::errc.
 std::string seal_hash(const base::keyring& keys, const base::uuid& buyer_id, const base::secret& hash);
 base::result<base::secret> open_hash(

@@ -1,7 +1,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/texts/catalogue.hpp"
 #include "domain/grants.hpp"
-#include "storage/lock_moves.hpp"
+#include "storage/group_moves.hpp"
 #include "storage/moved_codes.hpp"
 #include "storage/provider_health.hpp"
 #include "storage/settlement.hpp"
@@ -14,12 +14,11 @@ using db::get;
 
 namespace {
 
-// Allows the list to be read at once, so that the student does not wait if the addbuyer took effect. A
-// deletebuyer is checked only after asked_until has passed.
+// The claim stays until asked_until. Only a move that Boomstream has accepted ($4) is looked for in the list.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
-    update buyers b set read_from = clock_timestamp(), reason = t.reason
+    update buyers b set read_from = case when t.reason = $4 then clock_timestamp() end, reason = t.reason
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, flight, reason)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked')"};
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is not null)"};
 
 constexpr db::statement select_tries{"access.select_tries",
     "select buyer_id, failures, misses, now() as at from buyers where buyer_id = any($1::uuid[])"};
@@ -30,7 +29,7 @@ constexpr db::statement want_grants_again{"access.want_grants_again", R"(
       changed_at = now() from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason,
         due_at)
     join buyers b on b.buyer_id = t.buyer_id
-    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and g.state = 'asked')"};
+    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'asked')"};
 
 // The author may have made the buyer with this e-mail by hand. Leave that buyer alone, and add the student
 // under a made-up address.
@@ -67,7 +66,9 @@ std::optional<base::time_point> next_try(const call_result& r, const tries& t)
         return t.now; // held back by the course's health, not by a clock
     if (r.refused->code != outcome::rejected)
         return t.now + r.refused->wait.value_or(wait_after_not_sent(t.misses + 1, spread()));
-    if (r.made.kind == call_kind::grant && r.refused->needs_person)
+    // A video added to an open lesson has no failed grant that a person could try again.
+    const bool is_added_video = r.made.replaces && r.made.scope != whole_group;
+    if (r.made.kind == call_kind::grant && r.refused->needs_person && !is_added_video)
         return std::nullopt;
     return t.now + wait_after_refusal(t.failures + 1, spread());
 }
@@ -109,6 +110,15 @@ void end_without_effect(db::transaction& tx, settlement& s, const std::vector<co
         tx.exec(use_alias, others);
     if (!waiting.empty())
         tx.exec(want_grants_again, waiting, waiting_reasons, db::times(waiting_due));
+}
+
+void add_granted(additions& all, const call_result& r)
+{
+    all.made.add(r.made.buyer_id, r.made.flight);
+    all.ends.push_back(r.ends_at);
+    all.devices.push_back(r.activations_left.value_or(-1));
+    all.replaces = all.replaces || r.made.replaces;
+    all.per_video = all.per_video || r.made.scope != whole_group;
 }
 
 void note_keys(db::transaction& tx, settling& out, const std::map<std::int64_t, std::string>& bad,
@@ -155,16 +165,12 @@ settling settle_calls(
         }
         else if (made.moves && r.refused && r.refused->code == outcome::other_code)
             stopped.add(made.buyer_id, made.flight);
-        else if (made.moves_to_lock && r.refused && r.refused->code == outcome::other_code)
+        else if (made.leaves_group && r.refused && r.refused->code == outcome::other_code)
             not_moved.add(made.buyer_id, made.flight);
         else if (made.moves && r.refused && made.kind == call_kind::grant && r.refused->needs_person)
             put_off.add(made.buyer_id, made.flight);
-        else if (!r.refused && made.kind == call_kind::grant) {
-            granted.made.add(made.buyer_id, made.flight);
-            granted.ends.push_back(r.ends_at);
-            granted.devices.push_back(r.activations_left.value_or(-1));
-            granted.replaces = granted.replaces || made.replaces;
-        }
+        else if (!r.refused && made.kind == call_kind::grant)
+            add_granted(granted, r);
         else if (!r.refused && made.kind == call_kind::revoke)
             buried.add(made.buyer_id, made.flight);
         else if (!r.refused) {
@@ -196,12 +202,12 @@ settling settle_calls(
     s.bury(buried);
     s.out.unknown = !unknown.empty();
     if (s.out.unknown)
-        tx.exec(mark_unknown, unknown.ids, unknown.numbers, unknown_reasons);
+        tx.exec(mark_unknown, unknown.ids, unknown.numbers, unknown_reasons, read_back_first);
     end_without_effect(tx, s, without_effect);
     stop_moves(
         tx, stopped, std::string(texts::say("Boomstream answered with another code than the one sent.")));
     put_off_moves(tx, put_off);
-    stop_lock_moves(tx, not_moved);
+    stop_group_moves(tx, not_moved);
     note_keys(tx, s.out, bad, noted_lately);
     return s.finish();
 }

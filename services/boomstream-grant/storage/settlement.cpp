@@ -19,14 +19,14 @@ constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
       where b.buyer_id = any (array(select unnest($2::uuid[])))
         and b.user_id = s.user_id and b.state = 'asked' and (b.code_version <> u.code_version
           or not exists (select from grants g where g.user_id = b.user_id
-            and g.subscription_code = b.subscription_code and g.state <> 'revoked')))
+            and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state <> 'revoked')))
       -- What another slice said may have changed meanwhile.
       or exists (select from grants g where g.user_id = s.user_id and g.entitled_by is not null
         and (g.state = 'asked' or g.closing))
       -- A lesson that has moved to another subscription leaves the former one once it is open there.
       or exists (select from grants g join grants o on o.user_id = g.user_id and o.course_id = g.course_id
           and o.lesson_id = g.lesson_id and o.grant_id <> g.grant_id
-        where g.user_id = s.user_id and g.state in ('wanted', 'asked', 'failed')
+        where g.user_id = s.user_id and g.state <> 'revoked' and g.open_scopes <> g.scopes
           and o.state in ('asked', 'confirmed')) as look_again
     from students s where s.user_id = any (array(select unnest($1::uuid[]))) order by s.user_id for update of s)"};
 
@@ -38,33 +38,47 @@ constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
       extend = false, failures = 0, misses = 0, settled_at = now()
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight) join buyers b on b.buyer_id = t.buyer_id
     where b.flight = t.flight and b.state = 'asked' and o.user_id = b.user_id
-      and o.subscription_code = b.subscription_code
+      and o.subscription_code = b.subscription_code and o.scope = b.scope
       and (o.state = 'live' or (o.state = 'closing' and o.due_at > now() and o.code_version < b.code_version)))"};
 
 constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
-    with b as (update buyers x set state = 'live', end_date = coalesce(t.ends_at, x.ends_at),
-        asked_until = null, due_at = case when x.extend then now() end,
-        failures = 0, misses = 0, reason = null, settled_at = now(),
-        activations_left = nullif(t.devices, -1), activations_most = nullif(t.devices, -1)
-      from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[])
-        as t (buyer_id, flight, ends_at, devices)
-      where x.buyer_id = t.buyer_id and x.flight = t.flight and x.state = 'asked'
-      returning x.buyer_id, x.user_id, x.subscription_code, x.end_date)
-    update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id,
-      end_date = b.end_date,
-      attempts = g.attempts + case when g.state = 'asked' then 1 else 0 end, next_try_at = null,
-      provider_reason = null,
-      asked_until = null, changed_at = now()
-    from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code
-      and g.state in ('wanted', 'asked', 'failed')
+    update buyers b set state = 'live', end_date = coalesce(t.ends_at, b.ends_at), asked_until = null,
+      due_at = case when b.extend then now() end, failures = 0, misses = 0, reason = null, is_uncertain = false,
+      settled_at = now(), activations_left = nullif(t.devices, -1), activations_most = nullif(t.devices, -1)
+    from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, flight, ends_at, devices)
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked')"};
+
+constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
+    update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id, end_date = b.end_date,
+      open_scopes = g.scopes, attempts = g.attempts + case when g.state = 'asked' then 1 else 0 end, next_try_at = null,
+      provider_reason = null, asked_until = null, changed_at = now()
+    from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
+    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
+      and b.state = 'live' and g.state in ('wanted', 'asked', 'failed')
+      and (cardinality(g.scopes) = 1 or g.scopes <@ array(select o.scope from buyers o
+        where o.user_id = g.user_id and o.subscription_code = g.subscription_code and o.state = 'live'))
     returning g.*)"};
 
-// Grants confirmed earlier (a rotation, a repair) belong to the new buyer.
+// A grant that still lacks buyers, and has no call in flight, takes the state of the buyer that waits longest.
+constexpr db::statement release_incomplete{"access.release_incomplete_grants", R"(
+    update grants x set state = case when w.failures > 0 then 'failed' else 'wanted' end, provider_reason = w.reason,
+      next_try_at = case when w.failures > 0 then w.due_at end, asked_until = null, changed_at = now(),
+      failed_at = case when w.failures > 0 then w.settled_at else x.failed_at end
+    from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
+    join grants g on g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
+    left join lateral (select o.state, o.failures, o.reason, o.due_at, o.settled_at from buyers o
+      where o.user_id = g.user_id and o.subscription_code = g.subscription_code and o.scope = any (g.scopes)
+        and o.state in ('wanted', 'asked') order by o.state = 'asked' desc, o.due_at desc nulls first limit 1) w on true
+    where x.grant_id = g.grant_id and g.state = 'asked' and w.state is distinct from 'asked')"};
+
+// Grants confirmed earlier (a rotation, a repair, an added video) get the new buyer.
 constexpr db::statement hand_over_grants{"access.hand_over_grants", R"(
-    update grants g set buyer_id = b.buyer_id, end_date = b.end_date, changed_at = now() from buyers b
-    where b.buyer_id = any($1::uuid[]) and b.state = 'live' and g.user_id = b.user_id
-      and g.subscription_code = b.subscription_code and g.state = 'confirmed' and g.buyer_id is distinct
-    from b.buyer_id)"};
+    update grants g set buyer_id = b.buyer_id, end_date = b.end_date, changed_at = now(),
+      open_scopes = array(select o.scope from buyers o where o.user_id = g.user_id and o.subscription_code = g.subscription_code
+        and o.scope = any (g.scopes) and o.state = 'live' and not g.closing order by array_position(g.scopes, o.scope))
+    from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
+    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
+      and b.state = 'live' and g.state = 'confirmed' and g.buyer_id is distinct from b.buyer_id)"};
 
 // If the end has moved again since the call went out, or the buyer was closed meanwhile, another call follows.
 constexpr db::statement end_extensions{"access.end_extensions", R"(
@@ -95,31 +109,31 @@ constexpr db::statement lose_buyers{"access.lose_buyers", R"(
 
 constexpr db::statement bury_buyers{"access.bury_buyers", R"(
     with b as (update buyers x set state = 'gone', extend = false, asked_until = null, due_at = null,
-        reason = null, settled_at = now()
+        reason = null, is_uncertain = false, settled_at = now()
       from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
       where x.buyer_id = t.buyer_id and x.flight = t.flight and x.state = 'closing'
         and x.asked_until is not null
-      returning x.buyer_id, x.user_id, x.subscription_code)
+      returning x.buyer_id, x.user_id, x.subscription_code, x.scope)
     update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(), buyer_id = null,
       changed_at = now()
-    from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code and g.closing
-      -- A rotation has another buyer, and the student may be about to lose that one too.
+    from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.closing
+      -- Another video or a rotation has another buyer, and the student may be about to lose that one too.
       and not exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code
-        and o.state in ('live', 'asked', 'closing') and o.buyer_id <> b.buyer_id)
+        and o.subscription_code = b.subscription_code and o.scope = any (g.scopes)
+        and o.state in ('live', 'asked', 'closing') and o.buyer_id not in (select buyer_id from b))
     returning g.*, (select for_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
       and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
 // A returning student gets the code of their last buyer, so keep only that gone row.
 constexpr db::statement forget_former{"access.forget_former_buyers", R"(
     delete from buyers o using buyers b where b.buyer_id = any($1::uuid[]) and b.state = 'gone' and o.state = 'gone'
-      and o.user_id = b.user_id and o.subscription_code = b.subscription_code and o.hash_hmac = b.hash_hmac
+      and o.user_id = b.user_id and o.subscription_code = b.subscription_code and o.scope = b.scope and o.hash_hmac = b.hash_hmac
       and o.code_version = b.code_version and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
 
 // The call is over and had no effect. A null due_at means that the call waits for a person.
 constexpr db::statement end_flights{"access.end_flights", R"(
     update buyers b set state = case when b.state = 'asked' then 'wanted' else b.state end,
-      extend = b.extend and b.state <> 'asked', asked_until = null, due_at = t.due_at,
+      extend = b.extend and (b.state <> 'asked' or b.is_uncertain), asked_until = null, due_at = t.due_at,
       failures = b.failures + t.failed::int, misses = case when t.failed then 0
       else b.misses + t.missed::int end,
       reason = nullif(t.reason, ''), settled_at = now()
@@ -134,7 +148,7 @@ constexpr db::statement fail_grants{"access.fail_grants", R"(
       failed_at = clock_timestamp(), asked_until = null, changed_at = now()
     from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason, due_at)
     join buyers b on b.buyer_id = t.buyer_id
-    where g.user_id = b.user_id and g.subscription_code = b.subscription_code
+    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
       -- Nothing is tried again by itself: those that waited for the same call wait for the same person.
       and (g.state = 'asked' or (g.state = 'wanted' and t.due_at is null))
     returning g.*)"};
@@ -150,11 +164,15 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
     std::vector<db::query> all{{lock_students, {users, buyers}}};
     if (replaces)
         all.push_back({retire_replaced, {made.ids, made.numbers}}); // first, so that only one buyer is live
-    const auto confirming = all.size();
-    if (!made.empty())
+    if (!made.empty()) {
         all.push_back({confirm_buyers, {made.ids, made.numbers, db::times(added.ends), added.devices}});
-    if (replaces)
+        all.push_back({confirm_complete, {made.ids}});
+    }
+    const auto confirming = all.size() - 1;
+    if (!made.empty()) // also without `replaces`: a grant may have got the scope while the call was in flight
         all.push_back({hand_over_grants, {made.ids}});
+    if (added.per_video)
+        all.push_back({release_incomplete, {made.ids}});
     const auto results = tx.exec_together("access.confirm_calls", all);
     for (const auto& row : results[0])
         if (get<bool>(row, "look_again"))

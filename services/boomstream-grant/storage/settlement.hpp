@@ -35,7 +35,8 @@ struct additions
     flights made;
     times ends;
     std::vector<std::int64_t> devices;
-    bool replaces = false; // some of these students were buyers already
+    bool replaces = false;  // some of these students were buyers already
+    bool per_video = false; // some of these buyers are in a single subscription
 };
 
 // Inside one transaction. Each function does nothing where there are no calls.

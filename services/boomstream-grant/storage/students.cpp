@@ -72,13 +72,13 @@ constexpr db::statement select_grants{"access.select_grants", R"(
       cause = 'entitled' as is_entitled, coalesce(entitled_by, '') as entitled_by,
       failed_at, wanted_at, coalesce(provider_reason, '') as provider_reason,
       coalesce(revoked_by, '') as revoked_by,
-      coalesce(revoke_reason, '') as revoke_reason, revoked_at
+      coalesce(revoke_reason, '') as revoke_reason, revoked_at, videos, scopes, open_scopes
     from grants where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
     select buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version, hash_box,
       asked_until is not null as in_flight, state = 'wanted' and due_at is null as waits, ends_at,
-      move_at is not null as is_shared, may_move and state = 'live' as may_move,
+      move_at is not null as is_shared, may_move and state = 'live' as may_move, must_move, scope, is_uncertain,
       state = 'closing' and move_at is not null and due_at > now() + interval '1 day' as is_spare
     from buyers where user_id = any (array(table named_students))
       -- Who comes back gets the code they had; those of before codes were named may be other projects', too.
@@ -276,6 +276,9 @@ private:
             g.lesson_id = get<std::int64_t>(row, "lesson_id");
             g.subscription = get<std::string>(row, "subscription_code");
             g.boom_media = get<std::string>(row, "boom_media");
+            g.covers.videos = get<std::vector<std::string>>(row, "videos");
+            g.covers.scopes = get<std::vector<std::string>>(row, "scopes");
+            g.covers.open_scopes = get<std::vector<std::string>>(row, "open_scopes");
             g.state = parse_grant_state(get<std::string>(row, "state"));
             g.closing = get<bool>(row, "closing");
             g.by_hand = get<bool>(row, "by_hand");
@@ -304,6 +307,7 @@ private:
             b.course_id = get<std::int64_t>(row, "course_id");
             b.subscription = get<std::string>(row, "subscription_code");
             b.boom_media = get<std::string>(row, "boom_media");
+            b.scope = get<std::string>(row, "scope");
             b.state = parse_buyer_state(get<std::string>(row, "state"));
             b.way = parse_lane(get<std::string>(row, "lane"));
             b.code_version = get<int>(row, "code_version");
@@ -312,11 +316,13 @@ private:
             b.ends_at = get<base::time_point>(row, "ends_at");
             b.is_shared = get<bool>(row, "is_shared");
             b.is_spare = get<bool>(row, "is_spare");
+            b.is_uncertain = get<bool>(row, "is_uncertain");
+            b.must_move = get<bool>(row, "must_move");
             if (get<bool>(row, "may_move"))
                 s->who.may_leave.insert(b.subscription);
             if (!row["hash_box"].is_null())
-                out_.codes[s->who.user_id].push_back(
-                    {b.id, b.course_id, b.code_version, b.is_shared, db::get_bytes(row, "hash_box")});
+                out_.codes[s->who.user_id].push_back({b.id, b.course_id, b.code_version, b.is_shared,
+                    db::get_bytes(row, "hash_box"), purpose_of(b.subscription, b.scope)});
             if (b.state != buyer_state::gone)
                 s->buyers.push_back(std::move(b));
         }

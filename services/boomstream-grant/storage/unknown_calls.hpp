@@ -1,8 +1,12 @@
-// Calls of unknown outcome: after a crash or a lost answer we don't know what Boomstream did. We read the
-// outcome from its list of buyers.
+// Calls without a trusted outcome.
 //
-// Until asked_until the request may still be running at Boomstream, so an early list (read_from) can only
-// confirm an addbuyer. After asked_until, a buyer that is not listed does not exist.
+// After a crash or a lost response we do not know what Boomstream did, and until asked_until the request may
+// still be running there. Then the call is repeated with the same code, as Boomstream's own plugin does. The list
+// of buyers plays no part in this, because it may have 50,000 entries. Until a call succeeds the buyer is
+// uncertain: it is deleted at Boomstream if no longer needed, and added again if needed again.
+//
+// A move (moved_codes.hpp, group_moves.hpp) that Boomstream has accepted is verified in the list. An early list
+// (read_from) can only confirm it. After asked_until, a buyer that is not listed stops the moves.
 #pragma once
 
 #include "storage/calls.hpp"
@@ -13,19 +17,14 @@
 
 namespace coursegate::boomstream_grant {
 
-struct unknown_call
+struct unverified_move
 {
     base::uuid buyer_id{};
     int flight = 0;
     base::uuid user_id{};
-    buyer_state state = buyer_state::asked; // asked: was it added? closing: deleted? live: moved its end?
-    base::secret hash;                      // empty: its box can't be opened
-    base::time_point ends_at{};
-    bool certain = false;       // asked_until has passed: the call can't still be running
-    bool renew = false;         // live: was it given new devices?
-    bool moves = false;         // see moved_codes.hpp
-    bool moves_to_lock = false; // see lock_moves.hpp
-    bool was_answered = false;  // the call succeeded; a moved code is verified anyway
+    base::secret hash;         // empty: its box can't be opened
+    bool certain = false;      // asked_until has passed
+    bool leaves_group = false; // otherwise it replaces a shared code
 };
 
 struct unclear
@@ -36,31 +35,39 @@ struct unclear
 };
 unclear what_is_unclear(db::transaction& tx);
 
-// Subscriptions that have calls of unknown outcome and whose list was not read in the last 5 s.
+struct repeated_calls
+{
+    int count = 0;
+    settling settled;
+};
+// Makes the calls of unknown outcome due whose asked_until has passed. A crash before the commit changes nothing.
+// `awaited`: buyers whose responses this process still waits for. They are left out, because their asked_until
+// passes early if the database's clock is set forward.
+repeated_calls repeat_unknown(
+    db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& awaited);
+
+// Subscriptions that have unverified moves and whose list was not read in the last 5 s.
 struct unclear_list
 {
     std::int64_t course_id = 0;
     std::string subscription;
     base::secret api_key;
-    lane way = lane::fresh; // backfill: no student's video depends on the list
 };
-std::vector<unclear_list> find_unknown(db::transaction& tx, const base::keyring& keys);
+std::vector<unclear_list> find_unverified(db::transaction& tx, const base::keyring& keys);
 
-// Returns the calls that one listbuyers resolves. Call it only when listbuyers can go out at once, because it
+// Returns the moves that one listbuyers verifies. Call it only when listbuyers can go out at once, because it
 // starts the subscription's 5 s rate limit; a crash afterwards costs those 5 s. Empty: another worker was
 // faster.
-// `awaited`: buyers whose answers this process still waits for. They are left out, because their asked_until
-// passes early if the database's clock is set forward.
-std::vector<unknown_call> take_unknown(db::transaction& tx, const base::keyring& keys,
-    const unclear_list& list, const std::vector<base::uuid>& awaited);
+std::vector<unverified_move> take_unverified(
+    db::transaction& tx, const base::keyring& keys, const unclear_list& list);
 
 // A call and its buyer's entry in Boomstream's list. `there` is nullopt if the buyer is not listed.
 struct read_back
 {
-    unknown_call call;
+    unverified_move call;
     std::optional<listed_buyer> there;
 };
-settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all);
+settling settle_unverified(db::transaction& tx, const std::vector<read_back>& all);
 
 // Whether the list of this subscription may be read now; true starts its 5 s rate limit.
 bool take_list_slot(db::transaction& tx, const std::string& subscription);

@@ -174,7 +174,7 @@ TEST_CASE("the daily audit looks first and repairs then, within its budget")
     CHECK(w.outbox("audit_completed") == 2);
 }
 
-TEST_CASE("an extension whose outcome is unknown is read back, and counts when it is there")
+TEST_CASE("an extension whose outcome is unknown is repeated")
 {
     world w;
     open_course(w);
@@ -189,8 +189,8 @@ TEST_CASE("an extension whose outcome is unknown is read back, and counts when i
         co_await w.until("known", [&] { return w.quiet(); });
         CHECK(w.number("select count(*) from access.buyers where state = 'live' and not extend") == 3);
     });
-    CHECK(w.stub.calls["updatebuyer"] == 1);
-    CHECK(w.stub.calls["listbuyers"] == 2);
+    CHECK(w.stub.calls["updatebuyer"] == 2);
+    CHECK(w.stub.calls["listbuyers"] == 1);
     CHECK(w.stub.buyers["SUB11"]["111111111"].end == "2100-12-12 23:59:59");
 }
 

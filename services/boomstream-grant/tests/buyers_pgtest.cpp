@@ -113,7 +113,7 @@ TEST_CASE("a student without devices left is known after one look, and gets new 
     CHECK(s.stub.calls["updatebuyer"] == 1);
 }
 
-TEST_CASE("new devices whose call got lost are looked for in the list, and asked for again")
+TEST_CASE("new devices whose call got lost are asked for again")
 {
     school s;
     s.play([&]() -> async::task<void> {

@@ -101,7 +101,7 @@ struct two_authors : world
     {
         return number("select count(*) from access.buyers where moved_from is not null and state = 'live'");
     }
-    // In Boomstream's list, and not found.
+    // Without a response, or not found in Boomstream's list.
     int looked_for()
     {
         return number(
@@ -220,7 +220,7 @@ TEST_CASE("where Boomstream puts the new code in the place of the old one, stude
         CHECK(w.codes_of(w.anna, code) == std::vector<std::string>{w.new_code(code)});
 }
 
-TEST_CASE("a new code counts when Boomstream's list has it, whatever became of the call")
+TEST_CASE("a new code counts when Boomstream's list has it, also after a repeated call")
 {
     two_authors w;
     w.play([&]() -> async::task<void> {
@@ -237,7 +237,7 @@ TEST_CASE("a new code counts when Boomstream's list has it, whatever became of t
         });
         CHECK(w.stub.calls["addbuyer"] == 6);
 
-        w.stub.next = {ugly::bad_gateway_after, ugly::forgotten};
+        w.stub.next = {ugly::none, ugly::forgotten};
         co_await w.step();
         co_await w.until("one there, one not", [&] { return w.moved() == 2 && w.looked_for() == 1; });
         w.nothing_is_under_way();

@@ -32,7 +32,6 @@ struct model_buyer : buyer
     std::optional<base::time_point> due;
     bool unknown = false;
     base::time_point certain_from{}; // of an unknown outcome: nothing is under way any more
-    bool read_early = false;         // once before that
     int failures = 0;
 };
 
@@ -326,7 +325,7 @@ private:
                 end_flight(static_cast<std::size_t>(below(static_cast<int>(flights_.size()))), ugly);
             break;
         case 3:
-            read_back();
+            repeat_unknown();
             break;
         }
     }
@@ -365,6 +364,7 @@ private:
         CHECK(second.closings.empty());
         CHECK(second.withdrawn.empty());
         CHECK(second.adopted.empty());
+        CHECK(second.coverages.empty());
     }
 
     model_grant& grant_of(person& one, const base::uuid& id)
@@ -463,11 +463,14 @@ private:
             g.lesson_id = n.lesson_id;
             g.subscription = n.subscription;
             g.boom_media = n.boom_media;
+            g.covers = n.covers;
             g.is_entitled = n.because == cause::entitled;
             g.entitled_by = n.entitled_by;
             g.wanted_at = now_;
             one.grants.push_back(g);
         }
+        for (const auto& c : p.coverages)
+            grant_of(one, c.grant_id).covers = c.covers;
         for (const auto& c : p.confirmed) {
             CHECK(buyer_of(one, c.buyer_id).state == buyer_state::live);
             auto& g = grant_of(one, c.grant_id);
@@ -557,7 +560,6 @@ private:
         };
         const auto nobody_knows = [&] {
             b.unknown = true;
-            b.read_early = false;
             b.certain_from = now_ + 20s;
         };
         switch (ugly ? below(9) : 0) {
@@ -596,7 +598,7 @@ private:
     void settle(std::size_t p, model_buyer& b, bool closing)
     {
         auto& one = people_[p];
-        b.in_flight = b.unknown = false;
+        b.in_flight = b.unknown = b.is_uncertain = false;
         if (closing) {
             const auto code = b.subscription;
             const auto id = b.id;
@@ -683,26 +685,16 @@ private:
         });
     }
 
-    void read_back()
+    void repeat_unknown()
     {
         for (std::size_t p = 0; p < people_.size(); ++p)
             for (std::size_t i = 0; i < people_[p].buyers.size(); ++i) {
                 auto& b = people_[p].buyers[i];
-                if (!b.unknown)
+                if (!b.unknown || now_ < b.certain_from)
                     continue;
                 name_for_grants(p);
-                const bool there = provider_.contains({p, b.subscription, b.code_version});
                 const bool closing = b.state == buyer_state::closing;
-                if (now_ < b.certain_from) {
-                    // An early list: it may confirm an addbuyer, and proves nothing else.
-                    const bool first = !std::exchange(b.read_early, true);
-                    if (closing || !there || !first)
-                        continue;
-                }
-                if (there != closing) {
-                    settle(p, b, closing);
-                    return; // rows moved
-                }
+                b.is_uncertain = true;
                 b.in_flight = b.unknown = false;
                 b.due = now_;
                 if (!closing) {

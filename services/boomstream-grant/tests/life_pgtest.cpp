@@ -408,6 +408,8 @@ TEST_CASE("nothing of a code or a key stands in plain text in the slice")
     w.stub.next = {ugly::refuse_failed, ugly::bad_gateway_after};
     w.play([&]() -> async::task<void> {
         co_await w.pass(101, 11);
+        co_await w.until("the second call", [&] { return w.stub.calls["addbuyer"] == 2; });
+        w.nothing_is_under_way();
         co_await w.until_state(anna, 11, "confirmed");
         (void)co_await w.order(anna, 11, false);
         co_await w.until_state(anna, 11, "revoked");

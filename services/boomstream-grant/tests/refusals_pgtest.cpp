@@ -94,7 +94,7 @@ TEST_CASE("a call whose code can't be read any more does not stay asked for ever
     w.stub.next = {ugly::cut_before};
     w.play([&]() -> async::task<void> {
         co_await w.pass(101, 11);
-        co_await w.not_found_early();
+        co_await w.until_unknown();
         w.sql("update access.buyers set hash_box = '\\x00'");
         w.nothing_is_under_way();
         co_await w.until_state(anna, 11, "failed");

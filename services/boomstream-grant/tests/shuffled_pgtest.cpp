@@ -111,7 +111,7 @@ TEST_CASE("shuffled and doubled events end in the same state in the database and
                               : below(2) == 0 ? ugly::bad_gateway_after
                                               : ugly::cut_before);
 
-    // Unknown outcomes are read back when their time has run out: here after 3 s, by a clock that nobody sets.
+    // Calls of unknown outcome are repeated when their time has run out: here after 3 s, by a clock that nobody sets.
     auto looked_at = std::chrono::steady_clock::now();
     w.sql("create table old_calls (buyer_id uuid, flight int)");
     const auto end_old_calls = [&] {

@@ -27,7 +27,7 @@ enum class ugly
     cut_before,        // nothing done, JSON that breaks off
     silence_after,     // done, no answer before the caller's deadline
     silence_before,    // nothing done, no answer
-    late,              // no answer, and done only when `release` is set
+    late,              // done and answered only when `release` is set
     tells_secrets,     // HTTP 200, Status Failed, with key and code in its words
     too_many,          // HTTP 429 with Retry-After
     forgotten,         // nothing done, and answered as if it were
@@ -136,7 +136,7 @@ private:
             if (const auto v = videos.find(code); v != videos.end())
                 medias.push_back({{"Code", code}, {"Duration", std::to_string(v->second.seconds)},
                     {"Poster", {{"Url", url() + "/poster/" + v->second.poster}}}});
-        co_return http::response::json(200, {{"Status", "Success"}, {"Medias", medias}});
+        co_return http::response::json(200, {{"Status", "Success"}, {"Items", medias}});
     }
 
     async::task<http::response> picture(http::request& q)
@@ -152,7 +152,7 @@ private:
         const auto sent_key = q.headers.get("Authorization").value_or("").substr(7);
         if (sent_key != key && !other_keys.contains(sent_key))
             co_return failed("Invalid API key");
-        if (body.value("ver", "") != "1.2")
+        if (body.value("ver", "") != (method == "listbuyers" ? "1.0" : "1.2"))
             unexpected.push_back("ver " + body.dump());
         if (method == "list")
             co_return http::response::text(200, R"({"Status": "Success", "Items": []})", "application/json");
@@ -200,7 +200,7 @@ private:
             co_await async::sleep_for(std::chrono::seconds(2));
         if (how == ugly::tells_secrets)
             co_return failed("refused: key=" + key + "&hash=" + sent);
-        if (how && how != ugly::forgotten)
+        if (how && how != ugly::forgotten && how != ugly::late)
             co_return badly(*how);
 
         nlohmann::json j = {{"Status", "Success"}, {"Version", "1.2"},

@@ -67,13 +67,10 @@ TEST_CASE("a clock that is set forward does not make a call unknown while its an
         co_await w.pass(101, 11);
         co_await w.until("under way", [&] { return w.stub.calls["addbuyer"] == 1; });
         co_await w.pass(102, 12);
-        co_await w.until("an early list without Boris", [&] {
-            return w.stub.listed["SUB12"].size() == 1 &&
-                   w.number("select count(*) from access.buyers where read_from is not null") == 0;
-        });
+        co_await w.until_unknown();
         w.nothing_is_under_way(); // by the database's clock, of both calls
         co_await w.until_state(boris, 12, "confirmed");
-        CHECK(w.stub.listed["SUB11"].empty());
+        CHECK(w.stub.calls["addbuyer"] == 3);
         w.stub.release.set();
         co_await w.until_state(anna, 11, "confirmed");
     });

@@ -1,11 +1,11 @@
-// Calls of which nobody knows what came: they are read back, and nothing is asked for twice.
+// Calls of unknown outcome are repeated with the same code after their deadline, without a list of buyers.
 #include "world.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
 using namespace coursegate::boomstream_grant::test;
 
-TEST_CASE("unknown outcomes are read back: done there is confirmed here, not done there is asked again")
+TEST_CASE("a call of unknown outcome is repeated with the same code, and makes one buyer")
 {
     for (const auto how : {ugly::bad_gateway_after, ugly::empty_after, ugly::silence_after, ugly::cut_before,
              ugly::silence_before})
@@ -14,28 +14,25 @@ TEST_CASE("unknown outcomes are read back: done there is confirmed here, not don
         world w;
         small_course(w);
         const auto anna = w.add_user(101);
-        const bool done =
-            how == ugly::bad_gateway_after || how == ugly::empty_after || how == ugly::silence_after;
         if (how == ugly::silence_after || how == ugly::silence_before)
             w.settings.call_deadline = 1500ms;
         w.stub.next = {how};
         w.play([&]() -> async::task<void> {
             co_await w.pass(101, 11);
-            if (!done) {
-                co_await w.not_found_early();
-                CHECK(w.stub.calls["addbuyer"] == 1);
-                w.nothing_is_under_way();
-            }
+            co_await w.until_unknown();
+            CHECK(w.stub.calls["addbuyer"] == 1);
+            w.nothing_is_under_way();
             co_await w.until_state(anna, 11, "confirmed");
         });
-        CHECK(w.stub.calls["listbuyers"] == (done ? 1 : 2));
-        CHECK(w.stub.calls["addbuyer"] == (done ? 1 : 2));
+        CHECK(w.stub.calls["listbuyers"] == 0);
+        CHECK(w.stub.calls["addbuyer"] == 2);
         CHECK(w.stub.count("SUB11") == 1);
         CHECK(w.outbox("grant_issued") == 1);
     }
 }
 
-TEST_CASE("an addbuyer that Boomstream carries out after our deadline is not asked for twice")
+TEST_CASE(
+    "an addbuyer that Boomstream carries out after our deadline is not repeated while it may be running")
 {
     world w;
     small_course(w);
@@ -44,7 +41,7 @@ TEST_CASE("an addbuyer that Boomstream carries out after our deadline is not ask
     w.stub.next = {ugly::late};
     w.play([&]() -> async::task<void> {
         co_await w.pass(101, 11);
-        co_await w.not_found_early();
+        co_await w.until_unknown();
         CHECK(w.state(anna, 11) == "asked");
         CHECK(w.stub.calls["addbuyer"] == 1);
         w.stub.release.set();
@@ -52,8 +49,8 @@ TEST_CASE("an addbuyer that Boomstream carries out after our deadline is not ask
         w.nothing_is_under_way();
         co_await w.until_state(anna, 11, "confirmed");
     });
-    CHECK(w.stub.calls["addbuyer"] == 1);
-    CHECK(w.stub.calls["listbuyers"] == 2);
+    CHECK(w.stub.calls["addbuyer"] == 2);
+    CHECK(w.stub.count("SUB11") == 1);
     CHECK(w.outbox("grant_issued") == 1);
 }
 
@@ -68,7 +65,7 @@ TEST_CASE("a revoke behind an addbuyer that lands late leaves no buyer at Boomst
         co_await w.pass(101, 11);
         co_await w.until_state(anna, 11, "asked");
         const auto request = co_await w.order(anna, 11, false);
-        co_await w.not_found_early();
+        co_await w.until_unknown();
         co_await w.daemons[0]->grants.name_stale();
         co_await w.until("looked at", [&] { return w.number("select count(*) from access.dirty") == 0; });
         CHECK(w.state(anna, 11) == "asked");
@@ -80,20 +77,18 @@ TEST_CASE("a revoke behind an addbuyer that lands late leaves no buyer at Boomst
         CHECK(w.state(anna, 11) == "revoked");
     });
     CHECK(w.stub.count("SUB11") == 0);
-    CHECK(w.stub.calls["addbuyer"] == 1);
     CHECK(w.outbox("grant_revoked") == 1);
 }
 
-TEST_CASE("the list of a subscription that Boomstream does not know ends the waiting with the reason")
+TEST_CASE("a refusal of the repeated call ends the waiting with the reason")
 {
     world w;
     small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {ugly::cut_before, ugly::not_found};
-    w.stub.next_lists = {ugly::not_found, ugly::not_found};
     w.play([&]() -> async::task<void> {
         co_await w.pass(101, 11);
-        co_await w.not_found_early();
+        co_await w.until_unknown();
         w.nothing_is_under_way();
         co_await w.until_state(anna, 11, "failed");
         CHECK(w.one("select provider_reason from access.v_grants") == "Subscription not found");
@@ -103,59 +98,40 @@ TEST_CASE("the list of a subscription that Boomstream does not know ends the wai
     CHECK(w.stub.calls["addbuyer"] == 2);
 }
 
-TEST_CASE("a subscription's list is asked for at most once in 5 s, however long a call has to be waited for")
+TEST_CASE("a call whose outcome has been unknown for long is repeated less and less often")
 {
     world w;
     small_course(w);
-    w.settings.budget.concurrency = 1;
     const auto anna = w.add_user(101);
-    const auto boris = w.add_user(102, "222222222");
-    w.stub.next = {ugly::bad_gateway_after, ugly::late};
-    w.stub.next_lists = {ugly::bad_gateway_after, ugly::bad_gateway_after}; // the first one of each
-    w.settings.call_deadline = 4000ms;
+    w.stub.next = {ugly::empty_after};
     w.play([&]() -> async::task<void> {
-        w.write_pass(102, 12);
-        w.stub.latency = 200ms;
         co_await w.pass(101, 11);
-        co_await w.until("asked", [&] { return w.stub.calls["addbuyer"] == 1; });
-        const auto e = world::pass_event(102, 12);
-        co_await w.deliver(e, "boomstream-grant.passes"); // holds the only call for 4 s
-        co_await w.until_state(anna, 11, "confirmed");
-        w.stub.release.set();
+        co_await w.until_unknown();
+        w.sql("update access.buyers set failing_since = now() - interval '22 minutes'");
         w.nothing_is_under_way();
-        co_await w.until_state(boris, 12, "confirmed");
+        co_await w.until_state(anna, 11, "wanted");
     });
-    const auto& times = w.stub.listed["SUB11"];
-    REQUIRE(times.size() == 2);
-    CHECK(times[1] - times[0] > 4500ms);
+    CHECK(w.number("select round(extract(epoch from due_at - settled_at) / 60) from access.buyers") == 10);
 }
 
-TEST_CASE("all unknown outcomes of a subscription are resolved by one list")
+TEST_CASE("a buyer that may exist is deleted, although its repeated call was refused")
 {
     world w;
     small_course(w);
-    w.settings.budget.concurrency = 8;
-    std::vector<base::uuid> users;
-    for (int i = 0; i < 6; ++i) {
-        users.push_back(w.add_user(101 + i, "12345678" + std::to_string(i)));
-        w.stub.next.push_back(ugly::bad_gateway_after);
-        w.write_pass(101 + i, 13);
-    }
-    w.stub.next_lists = {ugly::bad_gateway_after}; // the list itself may fail: again in 5 s
+    const auto anna = w.add_user(101);
+    w.stub.next = {ugly::bad_gateway_after, ugly::not_found};
     w.play([&]() -> async::task<void> {
-        w.stub.latency = 100ms;
-        w.sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users");
-        co_await w.until(
-            "all confirmed",
-            [&] { return w.number("select count(*) from access.grants where state = 'confirmed'") == 6; },
-            20s);
+        co_await w.pass(101, 11);
+        co_await w.until_unknown();
+        w.nothing_is_under_way();
+        co_await w.until_state(anna, 11, "failed");
+        const auto request = co_await w.order(anna, 11, false);
+        co_await w.until("revoked", [&] { return w.request(request) == "done"; });
+        CHECK(w.stub.count("SUB11") == 0);
     });
-    CHECK(w.stub.calls["addbuyer"] == 6);
-    CHECK(w.stub.calls["listbuyers"] <= 3);
-    CHECK(w.outbox("grant_issued") == 6);
 }
 
-TEST_CASE("a crash between asking and the answer is read back when its time has run out")
+TEST_CASE("a call that a crash has cut off is repeated when its time has run out")
 {
     for (const bool had_effect : {true, false}) {
         CAPTURE(had_effect);
@@ -184,12 +160,12 @@ TEST_CASE("a crash between asking and the answer is read back when its time has 
             co_await w.deliver(world::pass_event(101, 11), "boomstream-grant.passes");
             co_await w.until("looked at", [&] { return w.number("select count(*) from access.dirty") == 0; });
             CHECK(w.state(anna, 11) == "asked"); // nobody touches it while it may still be under way
-            CHECK(w.stub.calls["listbuyers"] == 0);
+            CHECK(w.stub.calls["addbuyer"] == before);
             w.sql("update access.buyers set asked_until = now() - interval '1 second'");
             co_await w.until_state(anna, 11, "confirmed");
         });
-        CHECK(w.stub.calls["listbuyers"] == 1);
-        CHECK(w.stub.calls["addbuyer"] - before == (had_effect ? 0 : 1));
+        CHECK(w.stub.calls["addbuyer"] == before + 1);
+        CHECK(w.stub.count("SUB11") == 1);
         CHECK(w.stub.has("SUB11", "123456789"));
         CHECK(w.outbox("grant_issued") == 1);
     }
@@ -201,16 +177,14 @@ TEST_CASE("a revoke waits for a grant whose outcome is unknown")
     small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {ugly::bad_gateway_after};
-    w.stub.next_lists.assign(100, ugly::bad_gateway_after); // it stays unknown for as long as we look
     w.play([&]() -> async::task<void> {
         co_await w.pass(101, 11);
-        co_await w.until("unknown", [&] { return w.stub.calls["listbuyers"] > 0; });
+        co_await w.until_unknown();
         const auto request = co_await w.order(anna, 11, false);
         co_await w.until("looked at", [&] { return w.number("select count(*) from access.dirty") == 0; });
         CHECK(w.state(anna, 11) == "asked");
         CHECK(w.request(request) == "pending");
         CHECK(w.reason(anna, 11) == "closed_by_hand"); // our own pages are closed at once
-        w.stub.next_lists.clear();
         w.nothing_is_under_way();
         co_await w.until("revoked", [&] { return w.request(request) == "done"; });
         CHECK(w.state(anna, 11) == "revoked");
@@ -220,7 +194,7 @@ TEST_CASE("a revoke waits for a grant whose outcome is unknown")
     CHECK(w.outbox("grant_revoked") == 1);
 }
 
-TEST_CASE("a revoke whose outcome is unknown is read back when nothing can be under way any more")
+TEST_CASE("a revoke whose outcome is unknown is repeated when nothing can be under way any more")
 {
     world w;
     small_course(w);
@@ -238,7 +212,7 @@ TEST_CASE("a revoke whose outcome is unknown is read back when nothing can be un
         w.sql("update access.buyers set asked_until = now()");
         co_await w.until("done", [&] { return w.request(request) == "done"; });
     });
-    CHECK(w.stub.calls["deletebuyer"] == 1);
-    CHECK(w.stub.calls["listbuyers"] == 1);
+    CHECK(w.stub.calls["deletebuyer"] == 2);
+    CHECK(w.stub.calls["listbuyers"] == 0);
     CHECK(w.state(anna, 11) == "revoked");
 }

@@ -26,7 +26,8 @@ create table students (
 ) with (fillfactor = 70);
 create index students_to_look_at on students (look_again_at) where look_again_at is not null;
 
--- A grant: (student, course, lesson, subscription).
+-- A grant: (student, course, lesson, subscription). It is confirmed when each of its scopes has a live buyer, and stays
+-- confirmed when the author changes the lesson's videos.
 create table grants (
     grant_id uuid primary key,
     user_id uuid not null,
@@ -60,6 +61,9 @@ create table grants (
     changed_at timestamptz not null default now(),
     entitled_by text, -- the slice on whose entitlement the grant depends; revoked_by names it when that has ended
     moves boolean not null default false, -- the lesson was open before, so no event tells of this grant
+    videos text[] not null default '{}', -- the lesson's videos in this subscription
+    scopes text[] not null default '{*}', -- of the buyers that it needs
+    open_scopes text[] not null default '{*}', -- those with a live buyer; empty unless confirmed and not closing
     constraint grants_once unique (user_id, course_id, lesson_id, subscription_code),
     constraint grants_closing check (not closing or state = 'confirmed'),
     constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))
@@ -97,25 +101,30 @@ create table buyers (
     reason text,
     created_at timestamptz not null default now(),
     settled_at timestamptz not null default now(), -- reached this state, or its last call ended
-    read_from timestamptz, -- a call of unknown outcome: its list may be read from then on, too
+    read_from timestamptz, -- a move that Boomstream has accepted: its list may be read from then on
     activations_left int, -- Boomstream's `Recovery` when it was seen last; null: it said nothing
     activations_most int, -- the highest ever seen: 0 means "used up" only below a higher one
     used_up_at timestamptz, -- none has been left since
     renew boolean not null default false, -- live, and updatebuyer is to give new ones
-    alias boolean not null default false, -- Boomstream keeps another code under the student's e-mail
+    alias boolean not null default false, -- has a made-up address, because the student's cannot hold this code
     hash_hmac bytea, -- names the code in hash_box without telling it
     move_at timestamptz, -- several projects know its code: it gets another one from then on
     moved_from uuid, -- the buyer with such a code whose place this one takes
-    may_move boolean not null default false, -- its lessons' turn to move to their locks has come
+    must_move boolean not null default false, -- in a group, and opens videos that have gone to a single subscription
+    may_move boolean not null default false, -- its turn to move has come
     follows boolean not null default false, -- a later call of one purchase: it yields to all other calls of its lane
+    scope text not null default '*', -- the one video that its code opens; '*' in a group
+    -- Wanted or closing after a call of unknown outcome, so Boomstream may or may not have it.
+    is_uncertain boolean not null default false,
+    failing_since timestamptz, -- the first of several unsuccessful calls in a row; valid while failures + misses > 0
     constraint buyers_asked check (state <> 'asked' or asked_until is not null),
     constraint buyers_known_hash check (state not in ('asked', 'live', 'closing') or hash_box is not null)
 ) with (fillfactor = 60);
-create index buyers_of_student on buyers (user_id, subscription_code);
-create unique index one_live_buyer on buyers (user_id, subscription_code) where state = 'live';
-create unique index one_coming_buyer on buyers (user_id, subscription_code) where state in ('wanted', 'asked');
--- The claim: at most one call at a time for a (student, subscription), by whichever instance.
-create unique index one_call_in_flight on buyers (user_id, subscription_code) where asked_until is not null;
+create index buyers_of_student on buyers (user_id, subscription_code, scope);
+create unique index one_live_buyer on buyers (user_id, subscription_code, scope) where state = 'live';
+create unique index one_coming_buyer on buyers (user_id, subscription_code, scope) where state in ('wanted', 'asked');
+-- The claim: at most one call at a time for a (student, subscription, scope), by whichever instance.
+create unique index one_call_in_flight on buyers (user_id, subscription_code, scope) where asked_until is not null;
 create index buyers_in_flight on buyers (asked_until) where asked_until is not null;
 create index buyers_of_subscription on buyers (subscription_code);
 create index buyers_to_read on buyers (read_from) where read_from is not null;
@@ -126,9 +135,11 @@ create index buyers_without_activations on buyers (subscription_code) where acti
 create index buyers_to_move on buyers (subscription_code, user_id)
     where move_at is not null and state in ('live', 'closing');
 create index buyers_moved on buyers (moved_from) where moved_from is not null;
--- Not unique: a student has the same code in all subscriptions of a project.
+-- Not unique: a student has the same code in all groups of a project.
 create index buyers_by_code on buyers (hash_hmac) where hash_hmac is not null;
+create index buyers_failing on buyers (course_id) where failures + misses > 0;
 create index buyers_due on buyers (course_id, lane, follows, due_at) where due_at is not null;
+create index buyers_leaving_groups on buyers (course_id) where must_move and state <> 'gone';
 create index buyers_that_stay on buyers (user_id) where may_move and state = 'closing';
 
 -- What the rules said last, per lesson: the answer to "why is it locked".
@@ -171,11 +182,13 @@ create table requests (
 create index requests_of_student on requests (user_id);
 create index requests_pending on requests (at) where state = 'pending';
 
+-- `videos` play through this grant. With `has_group_code`, so does every video of its subscription.
 create view v_grants as
     select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane, attempts,
            provider_reason, next_try_at, passed_after, passed_before, seen_at, wanted_at, asked_at, asked_until,
            confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, changed_at,
-           entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed
+           entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
+           case when open_scopes = '{*}' then videos else open_scopes end as videos, open_scopes = '{*}' as has_group_code
     from grants where entitled_by is distinct from 'monitor';
 
 create view v_lesson_decision as

@@ -109,6 +109,42 @@ create table code_moves (
 );
 insert into code_moves default values;
 
+-- Whether one address can hold two codes in a single subscription (storage/address_trials.hpp).
+create table address_trials (
+    course_id bigint not null,
+    subscription_code text not null,
+    videos text[] not null, -- the course's videos in the subscription
+    shares_address boolean, -- null: not known
+    due_at timestamptz default now(), -- also the end of a claim; null: nothing is left to do
+    claims int not null default 0,
+    failures int not null default 0,
+    -- Made-up addresses work in every case, so students do not wait for a trial that keeps failing.
+    admits_buyers boolean generated always as (shares_address is not null or failures >= 3) stored,
+    primary key (course_id, subscription_code)
+);
+
+-- How moves from a group into this single subscription went (storage/group_moves.hpp). No row: none was verified yet.
+create table group_moves (
+    course_id bigint not null,
+    subscription_code text not null,
+    is_stopped boolean not null,
+    primary key (course_id, subscription_code)
+);
+
+-- The buyers that students are about to get in a single subscription, while a group still serves them.
+create view moving_buyers as
+    select b.buyer_id, b.course_id, m.course_id is null as is_untried,
+           exists (select from group_moves o where o.course_id = b.course_id and o.is_stopped) as is_stopped
+    from grants g join buyers b using (user_id, course_id, subscription_code) left join group_moves m using (course_id, subscription_code)
+    where g.moves and g.state in ('wanted', 'asked', 'failed') and b.scope = any (g.scopes) and b.state in ('wanted', 'asked')
+        and b.lane = 'backfill';
+
+-- The students whose code of a former group still works, and those of them who have not moved yet.
+create view v_group_moves as
+    select course_id, count(distinct user_id)::int as students, (count(distinct user_id) filter (where state = 'live'))::int as waiting,
+           exists (select from group_moves m where m.course_id = b.course_id and m.is_stopped) as is_stopped
+    from buyers b where must_move and state <> 'gone' group by course_id;
+
 create view v_provider_health as
     select h.course_id, h.ok, h.problem, h.last_ok_at, b.circuit, b.per_second as rate_per_second,
            coalesce(w.fresh, 0)::int as waiting_fresh, coalesce(w.backfill, 0)::int as waiting_backfill,
@@ -135,9 +171,9 @@ create view v_foreign_buyers as
 
 -- Students whose videos play on no further device, by course.
 create view v_used_up as
-    select b.user_id, o.course_id, b.subscription_code, b.used_up_at, b.renew
+    select b.user_id, o.course_id, b.subscription_code, b.used_up_at, b.renew, nullif(b.scope, '*') as boom_media
     from buyers b cross join lateral (select distinct g.course_id from grants g where g.user_id = b.user_id
-        and g.subscription_code = b.subscription_code and g.state = 'confirmed') o
+        and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'confirmed') o
     where b.used_up_at is not null and b.state = 'live';
 
 create view v_findings as
@@ -158,5 +194,6 @@ create view v_waiting_calls as
     from buyers where due_at is not null and asked_until is null and (state <> 'closing' or due_at < now() + interval '1 day')
     group by course_id;
 
--- The code that opens a student's videos of a subscription; sealed for (access.buyers, hash_box, buyer_id).
-create view v_buyer_hashes as select user_id, subscription_code, buyer_id, hash_box from buyers where state = 'live';
+-- The code that opens one video to a student, or with a null video a group; sealed for (access.buyers, hash_box, buyer_id).
+create view v_buyer_hashes as
+    select user_id, subscription_code, buyer_id, hash_box, nullif(scope, '*') as boom_media from buyers where state = 'live';

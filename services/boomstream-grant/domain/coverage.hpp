@@ -1,0 +1,35 @@
+// Which buyers a grant needs. A buyer's scope is what its code opens at Boomstream: one video in a subscription
+// of type single, and every video in a subscription of type group.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+namespace coursegate::boomstream_grant {
+
+enum class subscription_type
+{
+    group,
+    single,
+    unknown, // the author has to say
+};
+
+// The scope of a buyer in a group. Every other scope is the code of a video.
+inline constexpr const char* whole_group = "*";
+
+// The columns of the same names in access.grants.
+struct coverage
+{
+    std::vector<std::string> videos{};            // the lesson's videos in the grant's subscription
+    std::vector<std::string> scopes{whole_group}; // each needs a buyer
+    std::vector<std::string> open_scopes{}; // those with a live buyer; empty until the grant is confirmed
+
+    bool operator==(const coverage&) const = default;
+
+    bool has_video(const std::string& video) const { return std::ranges::count(videos, video) > 0; }
+    bool needs(const std::string& scope) const { return std::ranges::count(scopes, scope) > 0; }
+    bool opens(const std::string& scope) const { return std::ranges::count(open_scopes, scope) > 0; }
+};
+
+} // namespace coursegate::boomstream_grant

@@ -1,0 +1,31 @@
+// Courses take turns at the Boomstream budget, so a long queue in one course does not hold up another.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+namespace coursegate::boomstream_grant {
+
+// Round robin for one lane of one instance. The state lives in memory: a restart costs a course one turn at most.
+class fair_shares
+{
+public:
+    struct due_call
+    {
+        std::int64_t course_id = 0;
+        bool follows = false; // a later call of a purchase, which yields to all other calls
+    };
+
+    // Returns the indexes of `due` in the order of service: one call of each course in turn, starting with the
+    // course that was served longest ago. A course's own calls keep their order.
+    std::vector<std::size_t> order(const std::vector<due_call>& due) const;
+
+    void note_call(std::int64_t course_id) { last_turn_[course_id] = ++turns_; }
+
+private:
+    std::map<std::int64_t, std::uint64_t> last_turn_; // by course
+    std::uint64_t turns_ = 0;
+};
+
+} // namespace coursegate::boomstream_grant

@@ -1,0 +1,134 @@
+#include "storage/free_videos.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "storage/project_codes.hpp"
+#include "storage/sealed.hpp"
+
+namespace coursegate::boomstream_grant {
+
+BOOST_DESCRIBE_STRUCT(visitor_buyer, (), (day, hash, ends_at, is_over))
+BOOST_DESCRIBE_STRUCT(
+    free_video, (), (free_video_id, claims, course_id, boom_media, subscription_code, is_wanted, failures))
+
+namespace {
+
+// One instance at a time, so that an older reading of the catalog never overwrites a newer one.
+constexpr db::statement hold_free_videos{
+    "access.hold_free_videos", "select pg_advisory_xact_lock(hashtext('access.free_videos'))"};
+
+constexpr db::statement follow_catalog{"access.follow_free_lessons", R"(
+    with wanted as (
+      select course_id, m.boom_media, w.subscription_code, w.asked_at, lesson_id, m.part, row_number() over
+        (partition by course_id order by s.module_position, s.lesson_position, lesson_id, m.part)::int as position
+      from catalog.v_free_lesson_wishes w join catalog.v_lesson_media m using (course_id, lesson_id)
+      join learning.v_structure s using (course_id, lesson_id) join catalog.v_courses c using (course_id)
+      where w.subscription_code is not null and c.state = 'connected' and coalesce(c.access_until > now(), true)
+        and not s.vanished),
+    unwanted as (
+      update free_videos set is_wanted = false, due_at = now() where is_wanted
+        and (course_id, boom_media, subscription_code) not in (select course_id, boom_media, subscription_code from wanted))
+    insert into free_videos (course_id, boom_media, subscription_code, asked_at, lesson_id, part, position)
+    table wanted
+    except select course_id, boom_media, subscription_code, asked_at, lesson_id, part, position from free_videos where is_wanted
+    on conflict (course_id, boom_media, subscription_code) do update set is_wanted = true, asked_at = excluded.asked_at,
+      lesson_id = excluded.lesson_id, part = excluded.part, position = excluded.position, problem = null, due_at = now())"};
+
+constexpr db::statement claim_free_video{"access.claim_free_video", R"(
+    update free_videos set claims = claims + 1, due_at = null, claimed_until = now() + $2::bigint * interval '1 millisecond'
+    where free_video_id = (select free_video_id from free_videos
+      where coalesce(claimed_until, due_at) <= now() and course_id = any($1::bigint[])
+      order by is_wanted, position limit 1 for update skip locked)
+    returning *)"};
+
+constexpr db::statement select_near_video{"access.near_free_video",
+    "select 1 from free_videos where coalesce(claimed_until, due_at) < now() + interval '15 seconds' limit 1"};
+
+constexpr db::statement add_visitor{"access.add_visitor_buyer", R"(
+    insert into visitor_buyers (free_video_id, day, hash) values ($1, (now() at time zone 'UTC')::date, $2)
+    on conflict do nothing)"};
+
+constexpr db::statement select_visitors{"access.select_visitor_buyers", R"(
+    select day::text, hash, (day + 2)::timestamp at time zone 'UTC' as ends_at,
+      not $2::boolean or day < (now() at time zone 'UTC')::date - 1 as is_over
+    from visitor_buyers where free_video_id = $1 order by visitor_buyers.day desc)"};
+
+constexpr db::statement renew_claim{"access.renew_free_video", R"(
+    update free_videos set claimed_until = now() + $3::bigint * interval '1 millisecond'
+    where free_video_id = $1 and claims = $2 and not exists (select from accounts.v_boomstream_pause))"};
+
+constexpr db::statement update_visitor{"access.set_visitor_live",
+    "update visitor_buyers set is_live = $3 where free_video_id = $1 and hash = $2"};
+
+constexpr db::statement delete_visitor{
+    "access.forget_visitor", "delete from visitor_buyers where free_video_id = $1 and hash = $2"};
+
+// The catalog may have changed during the attempt, and then due_at is set already.
+constexpr db::statement note_done{"access.note_free_video_done", R"(
+    update free_videos set claimed_until = null, failures = 0, problem = null, detail = '', due_at = coalesce(due_at,
+      (select (max(day) + 1)::timestamp at time zone 'UTC' from visitor_buyers where free_video_id = $1))
+    where free_video_id = $1 and claims = $2)"};
+
+constexpr db::statement note_failure{"access.note_free_video_failed", R"(
+    update free_videos set claimed_until = null, failures = failures + 1, problem = nullif($3, ''), detail = $4,
+      due_at = coalesce(due_at, now() + $5::bigint * interval '1 millisecond')
+    where free_video_id = $1 and claims = $2)"};
+
+} // namespace
+
+void follow_free_lessons(db::transaction& tx)
+{
+    tx.exec(hold_free_videos);
+    tx.exec(follow_catalog);
+}
+
+std::optional<free_video> take_free_video(
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
+{
+    const auto courses = read_courses(tx);
+    const auto writable = open_writable(keys, courses);
+    const auto rows = tx.exec(claim_free_video, writable.ids, std::int64_t{claim.count()});
+    if (rows.empty())
+        return std::nullopt;
+    auto v = db::read<free_video>(rows[0]);
+    v.api_key = writable.api_keys.at(v.course_id);
+    if (v.is_wanted) {
+        std::vector<known_code> none; // so the code is new, and no student has it
+        const auto code = project_codes(tx, keys, courses).choose(none, v.free_video_id, v.course_id, 0).code;
+        tx.exec(add_visitor, v.free_video_id, code.expose());
+    }
+    v.visitors = db::read_all<visitor_buyer>(tx.exec(select_visitors, v.free_video_id, v.is_wanted));
+    return v;
+}
+
+bool is_free_video_near(db::transaction& tx)
+{
+    return !tx.exec(select_near_video).empty();
+}
+
+bool renew_free_video(db::transaction& tx, const free_video& v, std::chrono::milliseconds claim)
+{
+    return tx.exec(renew_claim, v.free_video_id, v.claims, std::int64_t{claim.count()}).affected_rows() == 1;
+}
+
+void set_visitor_live(db::transaction& tx, const free_video& v, const std::string& hash, bool is_live)
+{
+    tx.exec(update_visitor, v.free_video_id, hash, is_live);
+}
+
+void forget_visitor(db::transaction& tx, const free_video& v, const std::string& hash)
+{
+    tx.exec(delete_visitor, v.free_video_id, hash);
+}
+
+void note_free_video_done(db::transaction& tx, const free_video& v)
+{
+    tx.exec(note_done, v.free_video_id, v.claims);
+}
+
+void note_free_video_failed(db::transaction& tx, const free_video& v, const std::string& problem,
+    const std::string& detail, std::chrono::milliseconds again)
+{
+    tx.exec(note_failure, v.free_video_id, v.claims, problem, detail, std::int64_t{again.count()});
+}
+
+} // namespace coursegate::boomstream_grant

@@ -1,0 +1,95 @@
+// A call that stays unconfirmed becomes a fault, whatever the reason, and the fault ends with the call's success.
+#include "world.hpp"
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+namespace {
+
+struct failing_world : world
+{
+    failing_world()
+    {
+        small_course(*this);
+        anna = add_user(101);
+    }
+
+    std::string fault_kinds()
+    {
+        return one("select coalesce(string_agg(kind, ' '), '') from access.v_faults");
+    }
+
+    // Skips every backoff until `condition` holds for the buyer.
+    async::task<void> retry_until(std::string condition)
+    {
+        co_await until(condition, [&] {
+            nothing_is_under_way();
+            sql("update access.buyers set due_at = now() where due_at > now()");
+            return number("select count(*) from access.buyers where " + condition) == 1;
+        });
+    }
+
+    async::task<void> expect_fault_until_recovery(std::string kind, std::string when_recovered)
+    {
+        co_await retry_until("failures + misses >= 2 and failing_since is not null");
+        CHECK(fault_kinds().empty());
+        sql("update access.buyers set failing_since = failing_since - interval '2 minutes'");
+        co_await retry_until("failures + misses >= 4");
+        CHECK(fault_kinds() == kind);
+        CHECK(number("select count(*) from access.v_faults where detail <> '' and people = 1") == 1);
+        stub.next.clear();
+        co_await retry_until(when_recovered);
+        CHECK(fault_kinds().empty());
+    }
+
+    base::uuid anna{};
+};
+
+} // namespace
+
+TEST_CASE_METHOD(
+    failing_world, "a grant or revocation that keeps failing is a fault until it succeeds", "[failing]")
+{
+    const auto response = GENERATE(ugly::refuse_failed, ugly::cut_before);
+    play([&]() -> async::task<void> {
+        stub.next.assign(1000, response);
+        co_await pass(101, 11);
+        co_await expect_fault_until_recovery("grants_failing", "state = 'live'");
+        stub.next.assign(1000, response);
+        co_await order(anna, 11, false);
+        co_await expect_fault_until_recovery("revocations_failing", "state = 'gone'");
+    });
+}
+
+TEST_CASE_METHOD(failing_world, "which calls of four minutes ago are a fault", "[failing]")
+{
+    const auto fault_with = [&](const std::string& columns) {
+        sql(R"(
+    delete from access.buyers;
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,
+        ends_at, created_at, due_at)
+      select id, id, 247644, 'SUB11', 'MEDIA011', 'wanted', 'backfill', 'x', '2100-01-01', t, t
+      from accounts.users, (values (now() - interval '4 minutes')) as since (t);
+    update access.buyers set )" +
+            columns);
+        return fault_kinds();
+    };
+    sql("insert into access.provider_health (course_id, ok, last_ok_at) values (247644, true, now())");
+    CHECK(fault_with("lane = 'backfill'").empty());
+    CHECK(fault_with("lane = 'fresh'") == "calls_late");
+    CHECK(fault_with("lane = 'fresh', due_at = 'epoch'").empty());
+    CHECK(fault_with("lane = 'fresh', ends_at = created_at").empty());
+    CHECK(fault_with("misses = 1").empty());
+    CHECK(fault_with("misses = 3") == "grants_failing");
+    CHECK(
+        fault_with("lane = 'fresh', misses = 1, due_at = now() + interval '6 minutes'") == "grants_failing");
+    CHECK(fault_with("state = 'asked', due_at = null, asked_until = created_at") == "grants_failing");
+    CHECK(fault_with("failures = 1, due_at = null") == "grants_failing");
+    CHECK(fault_with("state = 'live', extend = true, failures = 3") == "revocations_failing");
+
+    sql("update access.provider_health set last_ok_at = now() - interval '4 minutes'");
+    CHECK(fault_with("lane = 'backfill'") == "calls_late");
+    sql("update access.provider_health set ok = false");
+    CHECK(fault_with("misses = 3") == "boomstream");
+}

@@ -1,0 +1,97 @@
+// The order in which queued calls go out.
+#include "coursegate/events/devices_requested.hpp"
+#include "world.hpp"
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+namespace {
+
+// Twenty students' grants are queued, and go out one at a time once the daemon starts.
+struct backlog_world : world
+{
+    explicit backlog_world(bool is_backfill)
+    {
+        settings.budget.concurrency = 1;
+        small_course(*this);
+        for (int student = 101; student <= 120; ++student) {
+            add_user(student, std::to_string(100'000'000 + student));
+            write_pass(student, 11, is_backfill);
+        }
+        plan_everybody();
+    }
+
+    void plan_everybody()
+    {
+        sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users on conflict do nothing");
+        db::session worker(instance::pool_settings(*this));
+        settings_cache known;
+        worker.transact([&](db::transaction& tx) {
+            reconcile_round(tx, known, keys, lane::fresh, 100, 0, due_calls::no, 1h);
+        });
+    }
+
+    async::task<void> drain()
+    {
+        co_await until("an empty queue", [this] { return quiet(); });
+    }
+
+    // The positions of the matching buyers among all calls, from 1.
+    std::string positions(const std::string& condition)
+    {
+        return one(
+            "select string_agg(n::text, ' ' order by n) from (select *, row_number() over (order by asked_at) as n"
+            " from access.buyers) b where " +
+            condition);
+    }
+};
+
+} // namespace
+
+TEST_CASE("a course gets every second call while another course has an older backlog", "[queue]")
+{
+    const bool is_backfill = GENERATE(true, false);
+    backlog_world w(is_backfill);
+    w.add_course(7);
+    w.add_lesson(71, 2, 7);
+    w.attach(71, "MEDIA012", "SUB12", 1, 7);
+    for (int student = 201; student <= 203; ++student) {
+        w.add_user(student, std::to_string(100'000'000 + student));
+        w.write_pass(student, 71, is_backfill);
+    }
+    w.sql("with e as (update learning.enrolments set course_id = 7 where stepik_user_id > 200)"
+          " update learning.lesson_progress set course_id = 7 where stepik_user_id > 200");
+    w.plan_everybody();
+    REQUIRE(w.one("select string_agg(distinct lane, ' ') from access.buyers") ==
+            (is_backfill ? "backfill" : "fresh"));
+    w.play([&] { return w.drain(); });
+    CHECK(w.positions("course_id = 7") == "2 4 6");
+}
+
+TEST_CASE("a student who waits at a lesson goes before the backlog, even with an old pass", "[queue]")
+{
+    const bool is_planned = GENERATE(true, false);
+    backlog_world w(false);
+    events::devices_requested e;
+    e.request_id = base::new_uuid();
+    e.user_id = w.add_user(201);
+    e.course_id = course_id;
+    e.lesson_id = 12;
+    e.actor = "anna";
+    w.write_pass(201, 12, true);
+    w.write_pass(201, 13, true);
+    if (is_planned)
+        w.plan_everybody();
+    w.write_down(events::wrap("test", e));
+    w.sql("update accounts.requests set reason = 'waits'");
+    w.plan_everybody();
+    w.play([&]() -> async::task<void> {
+        co_await w.drain();
+        co_await w.deliver(e, "boomstream-grant.orders");
+        // An event that arrives after the grant must not start a reading of all buyers.
+        CHECK(w.one("select detail from access.v_buyer_requests") == "The lesson's calls go first.");
+    });
+    CHECK(w.positions("subscription_code = 'SUB12'") == "1");
+    CHECK(w.one("select lane from access.buyers where subscription_code = 'SBXGROUP'") == "backfill");
+}

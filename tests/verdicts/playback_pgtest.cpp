@@ -1,0 +1,190 @@
+// Random histories over both types of subscription, while a quarter of all calls fail: passes, purchases, refunds,
+// manual requests, new codes, and videos that change their lesson or subscription.
+//
+// After every step, each video that a page calls open plays. Whenever the work is done, the pages show what the history
+// has opened, and no code in a single subscription plays anything else. TEST_SEED=<seed> plays six other histories.
+#include "sandboxed_course.hpp"
+
+#include <array>
+#include <cstdlib>
+#include <random>
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+namespace {
+
+const std::vector<std::string> all_subscriptions{"GROUP1", "GROUP2", "SINGLE1", "SINGLE2"};
+
+struct learner
+{
+    base::uuid id{};
+    std::int64_t stepik_id = 0;
+    bool has_bought = false;
+    std::set<int> passed{};
+    std::map<int, bool> requested{}; // the last manual request for each lesson
+
+    bool may_watch(int lesson) const
+    {
+        return requested.contains(lesson) ? requested.at(lesson) : has_bought || passed.contains(lesson);
+    }
+};
+
+class random_history : public sandboxed_course
+{
+public:
+    random_history(std::uint64_t seed, const std::string& subscription, const std::string& same_email)
+        : sandboxed_course(subscription, same_email), steps_(seed), faults_(seed),
+          replaces_codes_(same_email == "replaced")
+    {
+        settings.poll = 20ms;
+        for (const int stepik_id : {101, 102})
+            learners_.push_back({add_user(stepik_id), stepik_id});
+        for (int n = 1; n <= 6; ++n)
+            attach(lesson_of_[video(n)] = 11 + n % 4, video(n), "", n);
+        inject = [this](const std::string&) {
+            const auto n = faults_() % 12;
+            return n < 4 ? static_cast<injected>(n) : injected::nothing;
+        };
+    }
+
+    async::task<void> play_rounds(int rounds)
+    {
+        for (int round = 0; round < rounds; ++round) {
+            for (int i = 0; i < 10; ++i) {
+                co_await (below(3) == 0 ? change_course() : change_learner(learners_[steps_() % 2]));
+                check_open_videos_play();
+                if (below(3) == 0)
+                    co_await let_time_pass();
+                co_await async::sleep_for(std::chrono::milliseconds(below(20)));
+                check_open_videos_play();
+            }
+            co_await settle();
+            if (below(4) == 0) {
+                const auto& code = any_subscription();
+                set_type(code, !is_single(code));
+                co_await change_media();
+                co_await settle();
+            }
+            check_open_videos_play();
+            check_nothing_else_plays();
+        }
+    }
+
+private:
+    int below(unsigned n) { return static_cast<int>(steps_() % n); }
+    const std::string& any_subscription() { return all_subscriptions[steps_() % all_subscriptions.size()]; }
+    bool is_single(const std::string& code)
+    {
+        return project().find_subscription(code)->kind == sandbox::subscription_kind::single;
+    }
+
+    async::task<void> change_learner(learner& who)
+    {
+        const int lesson = 11 + below(4);
+        const int what = below(10);
+        if (what < 3) {
+            who.passed.insert(lesson);
+            co_await pass(who.stepik_id, lesson);
+        }
+        else if (what < 7)
+            co_await order(who.id, lesson, who.requested[lesson] = !who.may_watch(lesson));
+        else if (what < 9)
+            co_await set_purchase(who.id, who.has_bought = !who.has_bought);
+        else {
+            set_code(who.id, "");
+            co_await daemons.at(0)->pool.transact(
+                [&](db::transaction& tx) { mark_user(tx, who.id, lane::fresh); });
+            if (replaces_codes_)
+                co_await settle(); // Boomstream itself ends a group's old code before we can know of it
+        }
+    }
+
+    async::task<void> change_course()
+    {
+        const int n = 2 + below(video_count - 1); // the first video stays
+        const auto remove = fmt::format("delete from catalog.lesson_media where part = {}", n);
+        switch (below(5)) {
+        case 0:
+            lesson_of_.erase(video(n));
+            sql(remove);
+            break;
+        case 1:
+            sql(fmt::format("update catalog.lesson_media set subscription_code = '{}' where part = {}",
+                any_subscription(), n));
+            break;
+        case 2:
+            sql(fmt::format("update catalog.lesson_media set subscription_code = null;"
+                            "update catalog.courses set default_subscription = '{}'",
+                any_subscription()));
+            break;
+        default:
+            sql(remove);
+            attach(lesson_of_[video(n)] = 11 + below(4), video(n), "", n);
+        }
+        return change_media();
+    }
+
+    void check_open_videos_play()
+    {
+        for (const auto& who : learners_)
+            for (const auto& [media, code] : shown_open(who.id))
+                if (!plays(media, code))
+                    FAIL(media << " does not play for " << who.stepik_id << "\n"
+                               << dump("grants") << "\n"
+                               << dump("buyers where state <> 'gone'"));
+    }
+
+    void check_nothing_else_plays()
+    {
+        INFO(dump("grants") << "\n" << dump("buyers where state <> 'gone'"));
+        std::map<std::string, std::vector<std::string>> shown_with; // videos by code
+        for (const auto& who : learners_) {
+            const auto shown = shown_open(who.id);
+            for (const auto& [media, lesson] : lesson_of_) {
+                CAPTURE(who.stepik_id, media, lesson);
+                REQUIRE(shown.contains(media) == who.may_watch(lesson));
+            }
+            for (const auto& [media, code] : shown)
+                shown_with[code].push_back(media);
+        }
+        for (const auto& code : all_subscriptions)
+            for (const auto& b : buyers_in(code)) {
+                CAPTURE(code, b.email, b.media);
+                REQUIRE(is_used(code));
+                if (is_single(code))
+                    REQUIRE(videos_playing_with(b.hash) == shown_with[b.hash]);
+            }
+        REQUIRE(
+            number(
+                "select count(*) from access.grants where closing or state not in ('confirmed', 'revoked')") ==
+            0);
+    }
+
+    bool is_used(const std::string& code)
+    {
+        return number("select count(*) from catalog.lesson_media join catalog.courses using (course_id)"
+                      " where coalesce(subscription_code, default_subscription) = '" +
+                      code + "'") > 0;
+    }
+
+    std::mt19937_64 steps_, faults_;
+    bool replaces_codes_;
+    std::vector<learner> learners_;
+    std::map<std::string, int> lesson_of_; // by video
+};
+
+} // namespace
+
+TEST_CASE("every video that a page calls open plays, and in a single subscription no other does")
+{
+    const std::size_t variant = GENERATE(range(0U, 6U));
+    const std::string subscription = variant % 2 == 0 ? "GROUP1" : "SINGLE1";
+    const std::string same_email = std::array{"second", "replaced", "kept"}.at(variant / 2);
+    const char* given = std::getenv("TEST_SEED");
+    const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : 1;
+    CAPTURE(seed, subscription, same_email);
+    random_history h(6 * seed + variant, subscription, same_email);
+    h.run([&] { return h.play_rounds(5); });
+}

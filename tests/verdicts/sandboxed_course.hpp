@@ -1,0 +1,219 @@
+// A course of the lessons 11 to 14 with boomstream-grant's real workers, schema and client. They call the sandbox's
+// Boomstream over HTTP. Its subscriptions GROUP1, GROUP2, SINGLE1 and SINGLE2 all hold the videos VIDEO001 to VIDEO008.
+#pragma once
+
+#include "coursegate/courses/view.hpp"
+#include "handlers/boomstream/api.hpp"
+#include "storage/address_trials.hpp"
+#include "storage/free_videos.hpp"
+#include "storage/project_codes.hpp"
+#include "storage/sealed.hpp"
+#include "tests/sample.hpp"
+#include "tests/world.hpp"
+
+#include <fmt/format.h>
+
+namespace coursegate::boomstream_grant::test {
+
+enum class injected
+{
+    nothing,
+    refusal,
+    lost_request,
+    lost_response,
+};
+
+using video_codes = std::map<std::string, std::string>; // by video
+
+class sandboxed_course : public world
+{
+public:
+    static constexpr int video_count = 8;
+    static std::string video(int number) { return "VIDEO00" + std::to_string(number); }
+
+    explicit sandboxed_course(const std::string& subscription, const std::string& same_email = "second")
+    {
+        sandbox_.settings.same_email = same_email;
+        add_course(course_id, subscription, "sandbox-key");
+        // The process caches a course's videos by this number, whichever database they came from.
+        static int databases = 0;
+        sql(fmt::format("select setval('catalog.map_versions', {}000000)", ++databases));
+        sql("create table lost_calls (buyer_id uuid, flight int)");
+        add_shop();
+        for (const int id : {11, 12, 13, 14})
+            add_lesson(id);
+        for (int n = 1; n <= video_count; ++n)
+            project().add_medium({video(n), "A video"});
+        for (const std::string code : {"GROUP1", "GROUP2", "SINGLE1", "SINGLE2"})
+            set_type(code, code.starts_with("SINGLE"));
+    }
+
+    void run(testkit::scenario body)
+    {
+        testkit::run(loop, [this] { return server_.start(); });
+        boomstream_url = "http://127.0.0.1:" + std::to_string(server_.port());
+        play(std::move(body));
+        testkit::run(loop, [this] { return server_.stop(); });
+    }
+
+    sandbox::project& project() { return *sandbox_.find_project("sandbox-key"); }
+
+    // Both at Boomstream and in the catalog.
+    void set_type(const std::string& code, bool is_single)
+    {
+        sandbox::subscription s;
+        s.code = code;
+        s.kind = is_single ? sandbox::subscription_kind::single : sandbox::subscription_kind::group;
+        for (int n = 1; n <= video_count; ++n)
+            s.media.push_back(video(n));
+        project().add_subscription(std::move(s));
+        sql(fmt::format(R"(
+    insert into catalog.subscriptions (course_id, subscription_code, kind) values ({}, '{}', '{}')
+    on conflict (course_id, subscription_code) do update set kind = excluded.kind)",
+            course_id, code, is_single ? "single" : "group"));
+    }
+
+    // Waits, retries and the 30 days of a former group's buyer are over.
+    async::task<void> let_time_pass()
+    {
+        sql(R"(
+    update access.buyers set asked_until = now() where buyer_id in (select buyer_id from access.buyers
+      where asked_until > now() and (buyer_id, flight) in (table lost_calls) for update skip locked);
+    update access.buyers set due_at = now() where buyer_id in (select buyer_id from access.buyers
+      where due_at > now() for update skip locked);
+    update access.students set look_again_at = now() where user_id in (select user_id from access.students
+      where look_again_at > now() for update skip locked))");
+        sql("update access.subscription_lists set next_at = now() where next_at > now()");
+        sql(R"(
+    update access.address_trials set due_at = now() where subscription_code in (select subscription_code
+      from access.address_trials where due_at > now() for update skip locked))");
+        sql(R"(
+    update access.free_videos set claimed_until = now() where free_video_id in (select free_video_id
+      from access.free_videos where claimed_until > now() for update skip locked))");
+        auto& daemon = *daemons.at(0);
+        co_await daemon.grants.name_due();
+        co_await daemon.grants.move_from_groups();
+        co_await daemon.pool.transact([](db::transaction& tx) {
+            tx.wake_after_commit(trials_topic);
+            tx.wake_after_commit(free_videos_topic);
+        });
+    }
+
+    async::task<void> pass_time_until(std::string what, std::function<bool()> done)
+    {
+        const auto limit = std::chrono::steady_clock::now() + 60s;
+        while (!done()) {
+            if (std::chrono::steady_clock::now() > limit)
+                FAIL("waited for: " << what << "\ngrants: " << dump("grants")
+                                    << "\nbuyers: " << dump("buyers where state <> 'gone'"));
+            co_await let_time_pass();
+            co_await async::sleep_for(settings.poll);
+        }
+    }
+
+    async::task<void> settle()
+    {
+        return pass_time_until("nothing is left to do", [this] {
+            return number(R"(
+    select count(*) from (select from access.dirty
+      union all select from access.students where look_again_at is not null
+      union all select from access.address_trials where due_at is not null
+      union all select from access.v_group_moves
+      union all select from access.buyers where due_at is not null or asked_until is not null) work)") == 0;
+        });
+    }
+
+    // The videos that the student's pages call open, with the codes that they give to the player.
+    video_codes shown_open(const base::uuid& user)
+    {
+        static constexpr db::statement one_snapshot{
+            "test.one_snapshot", "set transaction isolation level repeatable read", false};
+        static constexpr db::statement select_code{"test.select_code", R"(
+    select buyer_id, hash_box from access.v_buyer_hashes
+    where user_id = $1 and subscription_code = $2 and coalesce(boom_media, $3) = $3 order by boom_media limit 1)"};
+        return owner().transact([&](db::transaction& tx) {
+            tx.exec(one_snapshot);
+            video_codes out;
+            const auto view = courses::read_view(tx, user);
+            each_lesson(view, view.courses.at(0), [&](const courses::seen_lesson& l) {
+                if (l.seen != courses::look::open)
+                    return;
+                for (const auto& part : l.t.media) {
+                    auto& code = out[part.boom_media];
+                    for (const auto& row :
+                        tx.exec(select_code, user, subscription_of(l.t, part), part.boom_media))
+                        code = open_hash(
+                            keys, db::get<base::uuid>(row, "buyer_id"), db::get_bytes(row, "hash_box"))
+                                   .value()
+                                   .expose();
+                }
+            });
+            return out;
+        });
+    }
+
+    // What the sandbox's player decides.
+    bool plays(const std::string& media, const std::string& code)
+    {
+        return project().try_watch(media, code, "a phone", base::now(), false) == sandbox::watch::plays;
+    }
+
+    std::vector<std::string> videos_playing_with(const std::string& code)
+    {
+        std::vector<std::string> out;
+        for (int n = 1; n <= video_count; ++n)
+            if (plays(video(n), code))
+                out.push_back(video(n));
+        return out;
+    }
+
+    std::vector<sandbox::buyer> buyers_in(const std::string& subscription)
+    {
+        std::vector<sandbox::buyer> out;
+        std::ranges::copy_if(project().find_subscription(subscription)->buyers, std::back_inserter(out),
+            &sandbox::buyer::live);
+        return out;
+    }
+
+    std::function<injected(const std::string& method)> inject = [](const std::string&) {
+        return injected::nothing;
+    };
+    std::map<std::string, int> calls; // by method
+
+private:
+    async::task<http::response> respond(http::request& r)
+    {
+        const auto method = r.path_parameters.at("item");
+        ++calls[method];
+        const auto how = inject(method);
+        if (how == injected::refusal)
+            co_return http::response::json(200, {{"Status", "Failed"}, {"Message", "Temporary error"}});
+        sandbox::response_notes notes;
+        if (how == injected::nothing)
+            co_return api_.call(r, notes);
+        if (how == injected::lost_response)
+            api_.call(r, notes);
+        const auto body = nlohmann::json::parse(r.body);
+        const auto hmac = hmac_of_code(keys, base::secret(body.value("hash", "")));
+        sql(fmt::format(R"(
+    insert into lost_calls select buyer_id, flight from access.buyers
+    where asked_until is not null and subscription_code = '{}' and hash_hmac = '\x{}')",
+            body.value("code", ""), base::to_hex(hmac)));
+        co_return http::response::text(502, "Bad Gateway");
+    }
+
+    static http::server_settings quiet_server()
+    {
+        http::server_settings out;
+        out.access_log = false;
+        return out;
+    }
+
+    testkit::fake_clock clock_{base::now()};
+    sandbox::world sandbox_{clock_, sandbox::sample_data()};
+    sandbox::boomstream_api api_{sandbox_};
+    http::server server_{loop.get_executor(), quiet_server(),
+        {{"POST", "/api/{object}/{item}", [this](http::request& r) { return respond(r); }}}};
+};
+
+} // namespace coursegate::boomstream_grant::test

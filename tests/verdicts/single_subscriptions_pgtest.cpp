@@ -1,0 +1,189 @@
+// Buyers in a subscription of type single, and the address trial that comes before them.
+#include "sandboxed_course.hpp"
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+namespace {
+
+// Lesson 11 has two videos, and lesson 12 has one.
+struct single_course : sandboxed_course
+{
+    base::uuid anna = add_user(101);
+
+    explicit single_course(const std::string& same_email = "second") : sandboxed_course("SINGLE1", same_email)
+    {
+        attach(11, video(1));
+        attach(11, video(2), "", 2);
+        attach(12, video(3));
+    }
+
+    async::task<void> finish_trial()
+    {
+        co_await pass_time_until("the trial",
+            [this] { return number("select count(*) from access.address_trials where due_at is null") > 0; });
+    }
+
+    void check_own_codes(std::size_t videos)
+    {
+        const auto shown = shown_open(anna);
+        CHECK(shown.size() == videos);
+        for (const auto& [media, code] : shown)
+            CHECK(videos_playing_with(code) == std::vector{media});
+    }
+};
+
+} // namespace
+
+TEST_CASE("each video has its own code, under the student's address only if that can hold two codes")
+{
+    const std::string same_email = GENERATE("second", "replaced", "kept");
+    CAPTURE(same_email);
+    single_course c(same_email);
+    const auto address = base::to_string(c.anna) + "@example.org";
+    sandbox::buyer_request foreign;
+    foreign.subscription = "SINGLE1";
+    foreign.media = c.video(8);
+    foreign.email = address;
+    foreign.hash = "555555555";
+    sandbox::seeded_random random;
+    REQUIRE(c.project().add_buyer(foreign, base::now(), random, false).has_value());
+    c.run([&]() -> async::task<void> {
+        co_await c.pass(101, 11);
+        co_await c.pass(101, 12);
+        co_await c.settle();
+    });
+    c.check_own_codes(3);
+    const auto buyers = c.buyers_in("SINGLE1");
+    CHECK(buyers.size() == 4);
+    CHECK(std::ranges::count(buyers, address, &sandbox::buyer::email) == (same_email == "second" ? 4 : 1));
+    CHECK(c.plays(foreign.media, foreign.hash));
+    CHECK(c.calls["addbuyer"] == 2 + 3);
+    CHECK(c.outbox("grant_issued") == 2);
+}
+
+TEST_CASE("a trial that is cut off at any call has the right result and leaves no buyer")
+{
+    const std::string same_email = GENERATE("second", "replaced", "kept");
+    single_course c(same_email);
+    c.run([&]() -> async::task<void> {
+        co_await c.finish_trial();
+        for (const auto how : {injected::lost_request, injected::lost_response})
+            for (int nth = 1; nth <= 5; ++nth) {
+                CAPTURE(same_email, how, nth);
+                c.inject = [how, left = nth](
+                               const std::string&) mutable { return --left == 0 ? how : injected::nothing; };
+                c.sql("delete from access.address_trials");
+                co_await c.finish_trial();
+                CHECK(c.one("select shares_address from access.address_trials") ==
+                      (same_email == "second" ? "t" : "f"));
+                CHECK(c.buyers_in("SINGLE1").empty());
+            }
+    });
+}
+
+TEST_CASE("subscriptions with one video each share one trial")
+{
+    sandboxed_course c("GROUP1");
+    c.attach(11, c.video(1), "SINGLE1");
+    c.attach(12, c.video(2), "SINGLE2");
+    c.run([&] {
+        return c.until("both results",
+            [&] { return c.number("select count(*) from access.address_trials where shares_address") == 2; });
+    });
+    CHECK(c.calls["addbuyer"] == 2);
+}
+
+TEST_CASE("videos open after a lost response even if the list of buyers can never be read")
+{
+    single_course c("replaced");
+    bool has_lost_one = false;
+    c.inject = [&](const std::string& method) {
+        const bool is_for_student = method == "addbuyer" && c.state(c.anna, 11) == "asked";
+        return method == "listbuyers" || (is_for_student && !std::exchange(has_lost_one, true))
+                   ? injected::lost_response
+                   : injected::nothing;
+    };
+    c.run([&]() -> async::task<void> {
+        co_await c.pass(101, 11);
+        co_await c.pass_time_until("open", [&] { return c.state(c.anna, 11) == "confirmed"; });
+    });
+    c.check_own_codes(2);
+    CHECK(c.outbox("grant_issued") == 1);
+}
+
+TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays so when they change")
+{
+    single_course c;
+    c.run([&]() -> async::task<void> {
+        co_await c.finish_trial();
+        REQUIRE(c.project().detach("SINGLE1", c.video(1)).has_value());
+        co_await c.pass(101, 11);
+        co_await c.settle();
+        CHECK(c.one("select detail from access.v_faults where kind = 'refused'") == "Media not found");
+        CHECK(c.outbox("grant_issued") == 0);
+        c.check_own_codes(0);
+
+        REQUIRE(c.project().attach("SINGLE1", c.video(1)).has_value());
+        co_await c.order(c.anna, 11, true);
+        co_await c.settle();
+        c.check_own_codes(2);
+
+        c.sql("update catalog.lesson_media set boom_media = 'VIDEO004' where part = 2");
+        CHECK_FALSE(c.shown_open(c.anna).contains(c.video(4)));
+        co_await c.change_media();
+        co_await c.settle();
+        c.check_own_codes(2);
+        CHECK(c.buyers_in("SINGLE1").size() == 2);
+
+        co_await c.order(c.anna, 11, false);
+        co_await c.until_state(c.anna, 11, "revoked");
+        CHECK(c.buyers_in("SINGLE1").empty());
+    });
+    CHECK(c.outbox("grant_issued") == 1);
+    CHECK(c.outbox("grant_revoked") == 1);
+}
+
+TEST_CASE("the audit adds a video's lost buyer again, and deletes a revoked one that still plays")
+{
+    single_course c;
+    c.run([&]() -> async::task<void> {
+        co_await c.pass(101, 11);
+        co_await c.pass(101, 12);
+        co_await c.settle();
+        const auto codes = c.shown_open(c.anna);
+        co_await c.order(c.anna, 12, false);
+        co_await c.settle();
+        sandbox::buyer_request revoked;
+        revoked.subscription = "SINGLE1";
+        revoked.media = c.video(3);
+        revoked.hash = codes.at(revoked.media);
+        sandbox::seeded_random random;
+        REQUIRE(c.project().add_buyer(revoked, base::now(), random, false).has_value());
+        REQUIRE(c.project().delete_buyer("SINGLE1", codes.at(c.video(2)), base::now()).has_value());
+
+        co_await c.audit(false, 10);
+        co_await c.until("the audit", [&] { return c.outbox("audit_completed") == 1; });
+        co_await c.settle();
+        CHECK_FALSE(c.plays(revoked.media, revoked.hash));
+    });
+    c.check_own_codes(2);
+}
+
+TEST_CASE("nothing is granted in a subscription until its type is known")
+{
+    single_course c;
+    c.sql("update catalog.subscriptions set kind = null");
+    c.run([&]() -> async::task<void> {
+        const auto request = co_await c.order(c.anna, 11, true);
+        co_await c.settle();
+        CHECK(c.calls["addbuyer"] == 0);
+        CHECK(c.request(request) == "pending");
+        c.set_type("SINGLE1", true);
+        co_await c.change_media();
+        co_await c.settle();
+        CHECK(c.request(request) == "done");
+    });
+    c.check_own_codes(2);
+}
