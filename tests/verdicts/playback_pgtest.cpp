@@ -57,7 +57,9 @@ public:
                 check_open_videos_play();
                 if (below(3) == 0)
                     co_await let_time_pass();
-                co_await async::sleep_for(std::chrono::milliseconds(below(20)));
+                if (below(3) != 0) // otherwise the next step races with this one's plan
+                    co_await until(
+                        "planned", [this] { return number("select count(*) from access.dirty") == 0; });
                 check_open_videos_play();
             }
             co_await settle();
