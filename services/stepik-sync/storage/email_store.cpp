@@ -29,6 +29,7 @@ constexpr db::statement list_accounts{"learning.list_accounts", R"(
       absences = 0
     where l.account_as_of < excluded.account_as_of)"};
 
+// Newest first, so that a student who has just registered does not wait behind a large import.
 constexpr db::statement claim_email{"learning.claim_email", R"(
     with next as (
       select l.user_id, l.course_id, a.email, a.changed_at, c.learners_group
@@ -36,7 +37,7 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
       join accounts.v_without_stepik a using (user_id)
       where v.state = 'connected' and c.learners_group is not null and l.due_at <= now()
         and coalesce(l.claimed_until < now(), true)
-      order by l.absences, l.due_at limit 1 for update of l skip locked),
+      order by l.absences, l.due_at desc limit 1 for update of l skip locked),
       claimed as (
       update email_lookups l set claimed_until = now() + interval '2 minutes', account_as_of = n.changed_at
       from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.absences)
@@ -63,6 +64,13 @@ constexpr db::statement purge_emails{"learning.purge_emails",
     "(select from accounts.v_without_stepik a where a.user_id = l.user_id)"};
 
 } // namespace
+
+const char* email_search::outcome() const
+{
+    if (learners.size() == 1)
+        return is_exact ? "found" : "unclear";
+    return learners.empty() ? "not_found" : "several";
+}
 
 void list_emails(db::transaction& tx, std::int64_t course_id)
 {
@@ -93,20 +101,19 @@ async::task<std::optional<email_turn>> email_store::claim()
     co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
 }
 
-async::task<void> email_store::answered(const email_turn& turn, const std::vector<std::int64_t>& learners)
+async::task<void> email_store::answered(const email_turn& turn, const email_search& search)
 {
     const auto course_id = turn.course.course_id;
-    const char* outcome = learners.empty() ? "not_found" : learners.size() == 1 ? "found" : "several";
     const auto body = [&](db::transaction& tx) {
         const int absences = turn.absences + 1;
-        tx.exec(settle_email, turn.user_id, course_id, outcome, absences, rest_of(turn, absences),
-            turn.account_as_of, learners.size() == 1 ? std::optional(learners.front()) : std::nullopt);
-        if (learners.size() != 1)
+        tx.exec(settle_email, turn.user_id, course_id, search.outcome(), absences, rest_of(turn, absences),
+            turn.account_as_of, search.is_exact ? std::optional(search.learners.front()) : std::nullopt);
+        if (!search.is_exact)
             return;
         events::stepik_account_found e;
         e.user_id = turn.user_id;
         e.course_id = course_id;
-        e.stepik_user_id = learners.front();
+        e.stepik_user_id = search.learners.front();
         e.account_as_of = turn.account_as_of;
         outbox::add(tx, "stepik-sync", e);
     };

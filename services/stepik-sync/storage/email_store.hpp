@@ -2,7 +2,7 @@
 // web-gateway, which owns accounts and links them. Without a match, the lookup is retried with a growing
 // backoff.
 //
-// Claims work as in lookup_store: a crash during the call to Stepik costs one more call.
+// Claims work as in lookup_store: a crash during the calls to Stepik only repeats them.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -26,6 +26,14 @@ struct email_turn
     int absences = 0;
 };
 
+struct email_search
+{
+    std::vector<std::int64_t> learners{};
+    bool is_exact = false; // there is one learner, who has exactly this address
+
+    const char* outcome() const; // as in email_lookups.outcome
+};
+
 class email_store
 {
 public:
@@ -35,8 +43,8 @@ public:
     // course lacks.
     async::task<void> list_new();
     async::task<std::optional<email_turn>> claim();
-    // Publishes stepik_account_found for exactly one learner. With none or several, nothing is linked.
-    async::task<void> answered(const email_turn& turn, const std::vector<std::int64_t>& learners);
+    // Publishes stepik_account_found only for an exact match.
+    async::task<void> answered(const email_turn& turn, const email_search& search);
     async::task<void> refused(const email_turn& turn); // Stepik refused: backs off this lookup only
     // All of the course's lookups.
     async::task<void> put_off(const email_turn& turn, std::chrono::seconds rest);

@@ -16,6 +16,7 @@ struct roster_world : world
         stub.add_student(ann).email = "ann@example.org";
         stub.add_student(ann + 1).email = "ben.a@example.org";
         stub.add_student(ann + 2).email = "cat.ben.a@example.org";
+        stub.add_student(ann + 9).email = "ben.a@example.org";
         first_contact();
         look();
         take_events();
@@ -51,10 +52,10 @@ TEST_CASE_METHOD(roster_world, "a roster of e-mails: who is found is told, who i
     CHECK(found[0].data["stepik_user_id"] == ann);
     CHECK(found[0].data["course_id"] == stub_stepik::course_id);
     CHECK(value("select string_agg(stepik_user_id::text, ',') from v_email_lookups") == std::to_string(ann));
-    CHECK(searches() == 3);
+    CHECK(searches() == 6); // three of them control the one match
     list_and_look();
     sweep_and_look();
-    CHECK(searches() == 3);
+    CHECK(searches() == 6);
 
     // Dan joins the course; it turns out when the rest is over, or at once when the account gets another e-mail.
     stub.add_student(ann + 3).email = "dan@example.org";
@@ -70,7 +71,7 @@ TEST_CASE_METHOD(roster_world, "a roster of e-mails: who is found is told, who i
     sql("update email_lookups set due_at = now()");
     const int before = searches();
     look();
-    CHECK(searches() == before + 2); // who is linked is not looked for
+    CHECK(searches() == before + 8); // who is linked is not looked for
     run([&]() { return one->emails.purge(); });
     CHECK(value("select count(*) from email_lookups") == "2");
 }
@@ -88,7 +89,7 @@ TEST_CASE_METHOD(
     CHECK(searches() == 0);
     sql("update accounts.user_roles set course_id = 247644");
     sweep_and_look();
-    CHECK(searches() == 1);
+    CHECK(searches() == 4);
     CHECK(outcomes() == "ann@example.org found");
 }
 
@@ -100,7 +101,7 @@ TEST_CASE_METHOD(roster_world, "an account that changes while Stepik is asked is
     REQUIRE(turn);
     sql("update accounts.users set email = 'ann@example.org', changed_at = clock_timestamp()");
     run([&]() { return one->emails.list_new(); });
-    const std::vector<std::int64_t> nobody;
+    const email_search nobody;
     run([&]() { return one->emails.answered(*turn, nobody); });
     look();
     CHECK(take_events({"stepik_account_found"}).size() == 1);
@@ -116,4 +117,58 @@ TEST_CASE_METHOD(roster_world, "where Stepik does not show the learners, it is a
     CHECK(searches() == 1);
     CHECK(outcomes() == "(none)");
     CHECK(problem_names().empty());
+}
+
+TEST_CASE_METHOD(roster_world, "another person is never linked, whatever Stepik's search matches", "[email]")
+{
+    auto& other = stub.add_student(ann + 3);
+    other.email = "jo.eva@example.net";
+    SECTION("suffixes")
+    {
+        stub.matches = [](const auto& s, const auto& search) { return s.email.ends_with(search); };
+    }
+    SECTION("prefixes")
+    {
+        other.email = "eva@example.net.ua";
+        stub.matches = [](const auto& s, const auto& search) { return s.email.starts_with(search); };
+    }
+    SECTION("substrings")
+    {
+        other.email = "reva@example.net.ua";
+        stub.matches = [](const auto& s, const auto& search) { return s.email.find(search) != search.npos; };
+    }
+    SECTION("whole words")
+    {
+        stub.matches = [](const auto& s, const auto& search) {
+            return s.email.ends_with("." + search) || s.email.ends_with("@" + search);
+        };
+    }
+    SECTION("names that equal the part before the @")
+    {
+        other.name = "eva";
+        stub.matches = [](const auto& s, const auto& search) { return search.starts_with(s.name + "@"); };
+    }
+    SECTION("whole names")
+    {
+        other.name = "eva@example.net";
+        stub.matches = [](const auto& s, const auto& search) {
+            return s.email == search || s.name == search;
+        };
+    }
+    account("eva@example.net");
+    list_and_look();
+    CHECK(outcomes() == "eva@example.net unclear");
+    CHECK(value("select count(stepik_user_id) from v_email_lookups") == "0");
+    CHECK(take_events({"stepik_account_found"}).empty());
+}
+
+TEST_CASE_METHOD(roster_world, "a match whose check fails is linked only by a later check", "[email]")
+{
+    account("ann@example.org");
+    stub.instead["/api/users"] = {stub_stepik::status(400, "no")};
+    list_and_look();
+    CHECK(take_events({"stepik_account_found"}).empty());
+    sql("update email_lookups set due_at = now()");
+    look();
+    CHECK(take_events({"stepik_account_found"}).size() == 1);
 }

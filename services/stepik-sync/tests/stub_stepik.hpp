@@ -7,6 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <map>
@@ -27,7 +28,10 @@ public:
         bool on_pages = true; // false: only asked for alone
         std::string date_joined = "2025-07-01T09:00:00Z";
         std::string email{};
+        std::string name = "Student";
     };
+    using member_search = std::function<bool(const student&, const std::string&)>;
+    member_search matches = [](const student& s, const std::string& search) { return s.email == search; };
     struct step
     {
         std::int64_t id = 0;
@@ -58,6 +62,7 @@ public:
     int token_lifetime = 36'000;
     bool can_view_grades = true;
     bool has_learners_group = true;
+    bool is_free = false; // changes only the course object; can_view_grades refuses the grade book
     std::size_t page_size = 20;
     std::vector<module> modules;
     std::vector<student> students;
@@ -75,6 +80,11 @@ public:
     std::map<std::string, int> calls; // by path
     std::vector<std::string> tokens_given;
     void revoke_tokens() { tokens_.clear(); }
+
+    // Students' own tokens, each with its student. A refresh token is valid once.
+    std::map<std::string, std::int64_t> access_tokens, refresh_tokens;
+    std::function<async::task<void>()> during_token; // like during_grades
+    std::vector<std::string> requested_progresses;   // the ids of the last call
 
     int total_calls() const
     {
@@ -177,6 +187,8 @@ private:
         on("GET", "/pictures/{name}", &stub_stepik::picture);
         on("GET", "/api/course-grades", &stub_stepik::grades);
         on("GET", "/api/members", &stub_stepik::members);
+        on("GET", "/api/users/{id}", &stub_stepik::public_profile);
+        on("GET", "/api/progresses", &stub_stepik::progresses);
         on("GET", "/api/sections", &stub_stepik::sections);
         on("GET", "/api/units", &stub_stepik::units);
         on("GET", "/api/lessons", &stub_stepik::lessons);
@@ -194,12 +206,15 @@ private:
                 answers.pop_front();
                 co_return out;
             }
+        if (r.path == "/oauth2/token/" && during_token)
+            co_await during_token();
         if (r.path == "/oauth2/token/")
-            co_return token(r);
+            co_return r.body.starts_with("grant_type=refresh_token") ? refresh(r) : token(r);
         if (r.path.starts_with("/pictures/")) // anybody may see them
             co_return picture(r);
         const auto auth = r.headers.get("Authorization").value_or("");
-        if (!auth.starts_with("Bearer ") || !tokens_.contains(auth.substr(7)))
+        if (!auth.starts_with("Bearer ") ||
+            !(tokens_.contains(auth.substr(7)) || access_tokens.contains(auth.substr(7))))
             co_return status(401, "Authentication credentials were not provided.");
         auto out = (this->*answer)(r);
         if (r.path == "/api/course-grades" && during_grades)
@@ -220,6 +235,44 @@ private:
                      {"token_type", "Bearer"}, {"scope", "read write"}});
     }
 
+    http::response refresh(http::request& r)
+    {
+        if (r.headers.get("Authorization") != "Basic " + base::to_base64("sign-in:sign-in-secret"))
+            return http::response::json(401, nlohmann::json{{"error", "invalid_client"}});
+        const auto used =
+            refresh_tokens.extract(http::query::parse(r.body).get("refresh_token").value_or(""));
+        if (!used)
+            return http::response::json(401, nlohmann::json{{"error", "invalid_grant"}});
+        const auto number = std::to_string(++last_token_);
+        access_tokens["access-" + number] = refresh_tokens["refresh-" + number] = used.mapped();
+        return http::response::json(
+            200, nlohmann::json{{"access_token", "access-" + number}, {"refresh_token", "refresh-" + number},
+                     {"expires_in", token_lifetime}});
+    }
+
+    // The enrolled student whose own token the request has, or nullptr.
+    const student* caller_of(const http::request& r) const
+    {
+        const auto owner = access_tokens.find(r.headers.get("Authorization")->substr(7));
+        for (const auto& s : students)
+            if (owner != access_tokens.end() && s.id == owner->second)
+                return &s;
+        return nullptr;
+    }
+
+    http::response progresses(http::request& r)
+    {
+        requested_progresses = r.query.get_all("ids[]");
+        auto list = nlohmann::ordered_json::array();
+        if (const auto* const caller = caller_of(r))
+            for (const auto& result : caller->results)
+                if (const auto id = "77-" + result["step_id"].dump();
+                    std::ranges::count(requested_progresses, id) > 0)
+                    list.push_back({{"id", id}, {"last_viewed", "1767348000"}, {"score", "0"},
+                        {"is_passed", result["is_passed"]}});
+        return answer(envelope(false, "progresses", std::move(list)));
+    }
+
     static nlohmann::ordered_json envelope(bool has_next, const char* name, nlohmann::ordered_json list)
     {
         nlohmann::ordered_json out;
@@ -232,7 +285,7 @@ private:
         return http::response::text(200, j.dump(), "application/json");
     }
 
-    http::response course(http::request&)
+    http::response course(http::request& r)
     {
         nlohmann::ordered_json c;
         c["id"] = course_id;
@@ -241,6 +294,12 @@ private:
         for (const auto& m : modules)
             c["sections"].push_back(m.id);
         c["actions"] = {{"view_grade_book", {{"enabled", can_view_grades}, {"needs_permission", "assist"}}}};
+        if (is_free)
+            c["actions"]["view_grade_book"] = {{"enabled", false}, {"needs_plan", "enterprise"}};
+        const auto* const caller = caller_of(r);
+        c["enrollment"] = caller != nullptr ? nlohmann::ordered_json(course_id) : nlohmann::ordered_json();
+        if (caller != nullptr && caller->is_teacher)
+            c["actions"]["assist_course"] = "#";
         c["learners_count"] = learners_count.value_or(static_cast<int>(students.size()));
         c["learners_group"] = has_learners_group ? nlohmann::ordered_json(12) : nlohmann::ordered_json();
         c["update_date"] = update_date;
@@ -291,12 +350,21 @@ private:
         return answer(envelope(rows.size() > first + page_size, "course-grades", std::move(list)));
     }
 
+    http::response public_profile(http::request& r)
+    {
+        auto list = nlohmann::ordered_json::array();
+        for (const auto& s : students)
+            if (std::to_string(s.id) == r.path_parameters.at("id"))
+                list.push_back({{"id", s.id}, {"full_name", s.name}});
+        return answer(envelope(false, "users", std::move(list)));
+    }
+
     http::response members(http::request& r)
     {
         const auto search = r.query.get("search").value_or("");
         auto list = nlohmann::ordered_json::array();
         for (const auto& s : students)
-            if (!s.email.empty() && s.email.find(search) != std::string::npos)
+            if (!s.email.empty() && matches(s, search))
                 list.push_back({{"id", 71'000'000 + s.id}, {"group", 12}, {"user", s.id},
                     {"date_joined", s.date_joined}});
         return answer(envelope(false, "members", std::move(list)));

@@ -20,11 +20,18 @@ create table enrolments (
     -- From when the days in the course count, where that is not date_joined: who left and came back goes on where they
     -- were, so the time away is added.
     days_from timestamptz,
+    -- The input of the polling policy (domain/polling_policy.hpp).
+    results_changed_at timestamptz, -- the last reading that showed the student at work
+    tasks_left int, -- in the lesson that they were working on
+    polled_at timestamptz, -- the end of the last planned reading, even if it failed or found no row
+    poll_not_before timestamptz not null default '-infinity', -- after a failed reading
+    poll_backoff double precision not null default 1, -- sweep intervals between two readings with the student's token
     primary key (course_id, stepik_user_id)
 ) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.1);
 -- Authors' pages count who has studied today and who has left, without reading every student.
 create index enrolments_by_visit on enrolments (course_id, last_viewed);
 create index enrolments_left on enrolments (course_id) where left_at is not null;
+create index enrolments_active on enrolments (course_id, results_changed_at) where results_changed_at is not null;
 
 -- The sets of steps that rows list. All rows of a course usually share one; an edit makes a second. Their union over
 -- the rows of a sweep says which steps of the structure no row has.
@@ -54,6 +61,31 @@ create table lesson_progress (
 create index lesson_progress_passed on lesson_progress (course_id, lesson_id, stepik_user_id) where passed;
 create index lesson_progress_passed_by_student on lesson_progress (course_id, stepik_user_id, lesson_id)
     include (passed, passed_before) where passed;
+
+-- The current tokens of each connection in accounts.v_stepik_tokens. The boxes are null until the first refresh: until
+-- then the tokens from the sign-in are used.
+create table student_tokens (
+    stepik_user_id bigint primary key,
+    connection_id uuid not null, -- changes each time the student connects
+    connected_at timestamptz not null,
+    refreshes int not null default 0, -- with connection_id, the version of the tokens
+    access_token_box bytea,
+    refresh_token_box bytea,
+    expires_at timestamptz, -- of the access token
+    refresh_claimed_until timestamptz,
+    lost_at timestamptz -- Stepik refused the refresh token, so the student must connect again
+);
+
+-- What the readings with a student's own token have found so far.
+create table token_readings (
+    course_id bigint not null,
+    stepik_user_id bigint not null,
+    passed_steps bigint[] not null, -- never requested again
+    enrolment_checked_at timestamptz,
+    primary key (course_id, stepik_user_id)
+);
+
+create view v_lost_connections as select stepik_user_id, connection_id from student_tokens where lost_at is not null;
 
 -- Asked for one student: "check me now". The request's id makes a doubled message harmless.
 create table sync_requests (
@@ -100,12 +132,12 @@ create table email_lookups (
     absences int not null default 0,
     claimed_until timestamptz,
     looked_up_at timestamptz,
-    outcome text check (outcome in ('found', 'not_found', 'several')),
+    outcome text check (outcome in ('found', 'not_found', 'several', 'unclear')), -- unclear: one inexact match
     stepik_user_id bigint, -- who was found
     primary key (user_id, course_id),
     check ((looked_up_at is null) = (outcome is null))
 );
-create index email_lookups_next on email_lookups (absences, due_at);
+create index email_lookups_next on email_lookups (absences, due_at desc);
 
 -- left_at: null while the student is in the course. Set when a whole reading of the grade book did not list them and
 -- Stepik, asked for them alone, had no row either.

@@ -58,7 +58,11 @@ std::string import_words::at_stepik(const std::string& state) const
         return text(say(
             "No learner of your courses has this e-mail on Stepik. Ask with which one they learn there, or "
             "have them sign in here with Stepik."));
-    if (state == "several" || state == "unclear")
+    if (state == "unclear")
+        return text(
+            say("Stepik found a learner, but may have matched a similar address or a name. Confirm the "
+                "match on the student's page, or have the student sign in with Stepik."));
+    if (state == "several")
         return text(
             say("Stepik finds several people by this e-mail. Choose the right one on the student's page."));
     if (state == "somebody_elses")

@@ -76,6 +76,7 @@ constexpr db::statement select_rows{"accounts.rows_of_import", R"(
       else coalesce((select f.outcome from accounts.stepik_finds f
           where f.user_id = u.id and f.outcome <> 'linked' and f.found_at >= u.changed_at),
         (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.changed_at) then 'several'
+            when bool_or(l.outcome = 'unclear' and l.looked_up_at >= u.changed_at) then 'unclear'
             when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.changed_at, false)) then 'not_found' end
           from learning.v_email_lookups l where l.user_id = u.id), 'awaited') end as at_stepik) s
     where i.import_id = $1 and r.line > $3

@@ -2,7 +2,7 @@
 //
 // The state of an account: if users.stepik_user_id is set, it is linked. Otherwise stepik_finds says why a
 // match was not linked. Otherwise learning.v_email_lookups says when the e-mail was last looked up, and that
-// it matched nobody or several people. An account in neither has not been looked up yet.
+// it matched nobody, several people, or not exactly. An account in neither has not been looked up yet.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

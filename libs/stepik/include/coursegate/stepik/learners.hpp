@@ -1,6 +1,5 @@
 // Finds the learners of a course by e-mail. Stepik answers only with ids, and may match a part of an address.
-// So a single id is almost certainly the right person; among several ids, a person who knows the learners
-// must choose.
+// So even a single id needs the checks of email_match.hpp, or the confirmation of a person who knows the learners.
 #pragma once
 
 #include <cstdint>
