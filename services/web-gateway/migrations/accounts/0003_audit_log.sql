@@ -61,7 +61,9 @@ create index requests_of_batches_by_user on requests (user_id, requested_at) whe
 
 -- boomstream-grant carries out what is written down here, and undoes what was undone here.
 create view v_requests as
-    select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, requested_at, undone_at from requests;
+    select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, requested_at, undone_at,
+           kind = 'devices' and reason is not distinct from 'waits' as is_waiting -- the student waits at the lesson's page
+    from requests;
 
 -- web-gateway may only add and read rows of the audit log. Erasing a deleted account is the only change, so it runs
 -- with the owner's rights.
