@@ -38,18 +38,19 @@ def grant(lesson, state):
     )
 
 
+def overdue_call(state, failures):
+    return (
+        "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,"
+        f" failures, ends_at, created_at, due_at) select gen_random_uuid(), {STUDENT}, 6, '{state}{failures}', 'm', '{state}',"
+        f" 'fresh', 'x', {failures}, '2100-01-01', t, t from (values (now() - interval '4 minutes')) as since (t)",
+        "delete from access.buyers",
+    )
+
+
 def finding(kind):
     return (
         f"insert into access.findings (course_id, kind, buyers) values (5, '{kind}', 1)",
         f"delete from access.findings where kind = '{kind}'",
-    )
-
-
-def lock(purpose):
-    return (
-        "insert into access.locks (course_id, boom_media, purpose, asked_at, lesson_id, part, position, title, problem)"
-        f" values (5, 'm', '{purpose}', now(), 1, 1, 1, '', 'refused')",
-        "delete from access.locks",
     )
 
 
@@ -106,6 +107,9 @@ BREAKS = {  # kind: (SQL that breaks it, SQL that mends it). A course has one fa
         "insert into access.provider_health (course_id, ok) values (5, false)",
         "delete from access.provider_health",
     ),
+    "grants_failing": overdue_call("wanted", 3),
+    "revocations_failing": overdue_call("closing", 3),
+    "calls_late": overdue_call("wanted", 0),
     "refused": (grant(1, "failed"), "delete from access.grants"),
     "devices": (
         grant(2, "confirmed")
@@ -114,8 +118,24 @@ BREAKS = {  # kind: (SQL that breaks it, SQL that mends it). A course has one fa
         "delete from access.grants; delete from access.buyers",
     ),
     "subscription_gone": finding("subscription_gone"),
-    "locks": lock("students"),
-    "free_lessons": lock("visitors"),
+    "subscription_type": (
+        "insert into catalog.subscriptions (course_id, subscription_code, set_at, check_at)"
+        " values (5, 's', now() - interval '1 hour', 'infinity');"
+        " update catalog.courses set default_subscription = 's', boomstream_api_key_box = 'x' where course_id = 5",
+        "delete from catalog.subscriptions;"
+        " update catalog.courses set default_subscription = null, boomstream_api_key_box = null",
+    ),
+    "move_stopped": (
+        "insert into access.group_moves values (5, 's', true);"
+        " insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,"
+        f" ends_at, must_move) values (gen_random_uuid(), {STUDENT}, 5, 'g', 'm', 'live', 'fresh', 'x', now(), true)",
+        "delete from access.group_moves; delete from access.buyers",
+    ),
+    "free_lessons": (
+        "insert into access.free_videos (course_id, boom_media, subscription_code, asked_at, lesson_id, part, position, problem)"
+        " values (5, 'm', 's', now(), 1, 1, 1, 'refused')",
+        "delete from access.free_videos",
+    ),
     "buyers_missing": finding("buyers_missing"),
     "foreign_buyers": (
         "insert into access.foreign_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)"
@@ -292,8 +312,9 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
         assert (
             readers[0].page("/admin/trouble").count(russian("Stepik and Boomstream answer.")) == 2
         ), f"{name}: its course is shown as working"
-    told = [fault["kind"] for fault in world.gateway("GET", "/v1/trouble")["trouble"]]
-    assert told == [name], f"{name}: the API tells {told}"
+    assert russian(kind["advice"]) in readers[2].page("/admin"), f"{name}: Today has no remedy"
+    told = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/trouble")["trouble"]]
+    assert told == [(name, kind["advice"])], f"{name}: the API tells {told}"
 
 
 def counted(world):

@@ -29,6 +29,7 @@ import urllib.parse
 import psycopg2
 
 import services
+from support import telegram_contract
 from support.programs import program
 from support.spare_queues import SpareQueues, queues_of
 from visitor import Visitor
@@ -48,6 +49,15 @@ SECRETS = {
 HURRY = {
     "stepik-sync": {"STEPIK_REQUESTS_PER_SECOND": "200"},
     "boomstream-grant": {"BOOMSTREAM_REQUESTS_PER_SECOND": "500", "BOOMSTREAM_DEADLINE_SECONDS": "2"},
+}
+# for start_all(): the daemons' own defaults
+PRODUCTION_LIMITS = {
+    "stepik_sync": {"STEPIK_REQUESTS_PER_SECOND": "2", "STEPIK_CONCURRENCY": "2", "STEPIK_SWEEP_SECONDS": "0"},
+    "boomstream_grant": {
+        "BOOMSTREAM_REQUESTS_PER_SECOND": "5",
+        "BOOMSTREAM_CONCURRENCY": "4",
+        "BOOMSTREAM_DEADLINE_SECONDS": "10",
+    },
 }
 
 
@@ -329,6 +339,8 @@ class World:
             full["INNER_PORT"] = self.place("inner", instance).rsplit(":", 1)[1]
         if "GATE_PORT" in full:
             full["GATE_PORT"] = str(free_port())
+        if daemon == "sandbox":
+            full.update(telegram_contract.sandbox_settings())
         full.update(self.extra_env.get(daemon, {}))
         full.update(env)
         self.started[instance] = (daemon, env)
@@ -438,11 +450,22 @@ class World:
                 "stepik_client_id": "sandbox-client",
                 "stepik_client_secret": "sandbox-secret",
                 "boomstream_api_key": "sandbox-key",
-                "default_subscription": "SBXGROUP",
+                "default_subscription": "SBXVIDEO",
                 **more,
             },
         )
+        if "boomstream_api_key" not in more:
+            self.await_subscription_types()
         return eventually(60, "the course's structure is known", lambda: self.lessons())
+
+    def await_subscription_types(self):
+        unknown = "select 1 from catalog.v_subscriptions where course_id = %s and kind is null"
+        eventually(60, "the subscriptions' types are known", lambda: not self.sql(unknown, COURSE))
+
+    def open_to_visitors(self, *lesson_ids):
+        """Lets visitors watch exactly these lessons."""
+        lessons = [{"lesson_id": lesson} for lesson in lesson_ids]
+        self.gateway("PUT", f"/v1/courses/{COURSE}/free-lessons", {"lessons": lessons, "subscription_code": "SBXVISIT"})
 
     def lessons(self):
         """Lesson ids in course order with their number of gradable steps."""
@@ -465,7 +488,7 @@ class World:
         return out
 
     def attach(self, lesson_ids, single=True):
-        """A video for each lesson; each lesson its own subscription where `single`, else all share the group."""
+        """A video for each lesson, all in one subscription: of type single, or else the group."""
         listed = self.control("GET", "/subscriptions")
         video = {l["lesson"]: l for l in listed["lessons"]}
         self.gateway(
@@ -477,7 +500,7 @@ class World:
                         "lesson_id": lesson,
                         "part": 1,
                         "boom_media": video[lesson]["media"],
-                        "subscription_code": video[lesson]["subscription"] if single else listed["group"],
+                        "subscription_code": "SBXVIDEO" if single else listed["group"],
                     }
                     for lesson in lesson_ids
                 ]
@@ -497,6 +520,14 @@ class World:
             c["calls"] for c in self.control("GET", "/counters")["calls"] if c["target"] == target and path in c["path"]
         )
 
+    def buyers(self):
+        """The sandbox's buyers, deleted ones included, without those of boomstream-grant's address trials."""
+        return [b for b in self.control("GET", "/ledger")["buyers"] if not b["email"].startswith("trial-")]
+
+    def grant_calls(self):
+        """Calls of addbuyer, without the two of each address trial."""
+        return self.calls("boomstream", "addbuyer") - 2 * self.sql("select count(*) from access.address_trials")[0][0]
+
     def metric(self, instance, name):
         """Sum of a metric over its labels, from the instance's admin port."""
         text = call(f"http://127.0.0.1:{self.admin_ports[instance]}", "GET", "/metrics")[1]
@@ -510,7 +541,7 @@ class World:
 
     def assert_settled(self, expected, subscriptions, limit=120, pairs=None, canary=None):
         """Every passed lesson has exactly one confirmed grant per subscription, the provider exactly one buyer per
-        (student, subscription), one grant_issued per grant, nothing parked, nothing left in an outbox. `pairs`, where
+        (student, video), one grant_issued per grant, nothing parked, nothing left in an outbox. `pairs`, where
         given, are the (Stepik user, lesson) that were passed, and nothing else may be open. `canary`: an e-mail whose videos come and go.
         """
         eventually(limit, f"{expected} confirmed grants", lambda: self.grants() == expected or None)
@@ -558,15 +589,16 @@ class World:
         )
         if passed:
             raise Failed(f"lesson_passed told more than once: {passed[:3]}")
-        buyers = [b for b in self.control("GET", "/ledger")["buyers"] if b["email"] != canary]
+        buyers = [b for b in self.buyers() if b["email"] != canary]
         keys = [(b["subscription"], b["hash"]) for b in buyers if b["live"]]
         if len(keys) != len(set(keys)) or len(keys) != subscriptions:
             raise Failed(f"{len(keys)} buyers at the provider ({len(set(keys))} different), expected {subscriptions}")
-        twice = [
-            (b["subscription"], b["created"], b["refreshed"]) for b in buyers if b["created"] != 1 or b["refreshed"]
-        ]
-        if twice:
-            raise Failed(f"asked for more than once (subscription, created, refreshed): {twice[:3]}")
+        if twice := [(b["subscription"], b["media"]) for b in buyers if b["created"] != 1]:
+            raise Failed(f"buyers that were created more than once: {twice[:3]}")
+        # Only a call that has failed, or whose outcome is unknown, is repeated.
+        ((failed,),) = self.sql("select coalesce(sum(greatest(attempts - 1, 0)), 0) from access.v_grants")
+        if (repeated := sum(b["refreshed"] for b in buyers)) > failed:
+            raise Failed(f"{repeated} calls were repeated, but only {failed} had failed")
         self.assert_nothing_parked()
         self.assert_no_surprises()
 

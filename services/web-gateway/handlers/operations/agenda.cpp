@@ -67,6 +67,8 @@ struct agenda_writer
                 facts += (facts.empty() ? "" : " · ") +
                          words.text(say("Since {when}."), {{"when", words.moment(*f.since)}});
             lines.push_back({"fault", sentence_of(words, f), facts, {{words.text(f.kind->link), f.page()}}});
+            lines.back().cause = said(words, f.explanation());
+            lines.back().advice = words.text(f.kind->advice);
         }
     }
 
@@ -202,8 +204,8 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_words& wo
 
 nlohmann::json json_of_line(const agenda_line& line)
 {
-    nlohmann::json out{
-        {"kind", line.kind}, {"sentence", line.sentence}, {"facts", line.facts}, {"is_news", line.is_news}};
+    nlohmann::json out{{"kind", line.kind}, {"sentence", line.sentence}, {"facts", line.facts},
+        {"cause", line.cause}, {"advice", line.advice}, {"is_news", line.is_news}};
     for (const auto& a : line.actions)
         out["actions"].push_back({{"label", a.label}, {"page", a.page}});
     return out;

@@ -26,6 +26,8 @@ struct agenda_line
     std::string facts; // may be empty
     std::vector<action> actions;
     bool is_news = false; // something has happened, and nothing waits
+    std::string cause{};  // of a fault, often in the provider's words; may be empty
+    std::string advice{}; // the remedy of a fault
 };
 
 struct agenda
@@ -41,7 +43,7 @@ struct agenda
 agenda read_agenda(db::transaction& tx, const visitor& who, const site::page_words& words,
     const std::vector<base::time_point>& days);
 
-// {kind, sentence, facts, is_news, actions: [{label, page}]}
+// {kind, sentence, facts, cause, advice, is_news, actions: [{label, page}]}
 nlohmann::json json_of_line(const agenda_line& line);
 
 // GET /v1/today

@@ -148,7 +148,7 @@ nlohmann::json fault_json(const page_words& words, const named_fault& f, const v
     nlohmann::json one;
     one["sentence"] = sentence_of(words, f);
     one["course_title"] = f.course_id ? f.course_title : "Coursegate";
-    one["advice"] = f.course_id ? "" : words.text(f.kind->advice); // in a course the button does it
+    one["advice"] = words.text(f.kind->advice);
     one["detail"] = said(words, f.explanation());
     one["people"] = f.user_id ? std::string() : said(words, f.extent());
     one["since"] =
@@ -370,7 +370,7 @@ async::task<http::response> list_trouble_route(gateway& g, call& c)
     const auto shape = [&](const named_fault& f) -> nlohmann::json {
         return {{"kind", f.kind->name}, {"course_id", json_of(f.course_id)},
             {"sentence", sentence_of(say_it, f)}, {"detail", said(say_it, f.explanation())},
-            {"people", f.people}, {"since", json_of(f.since)},
+            {"advice", say_it.text(f.kind->advice)}, {"people", f.people}, {"since", json_of(f.since)},
             {"user_id", f.user_id ? nlohmann::json(base::to_string(*f.user_id)) : nlohmann::json()},
             {"email", f.user_id ? nlohmann::json(f.email) : nlohmann::json()}, {"page", path_of(f)}};
     };
