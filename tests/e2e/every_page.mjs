@@ -18,6 +18,7 @@ const notPages = [
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
   /^\/(tickets\/\{id\}|take-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py
   /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts/test_results.py
+  /^\/go\//, // leads to a lesson's page; tests/e2e/test_lesson_links.py
   /^\/free\//, // needs a ticked lesson; tests/e2e/test_course.py
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/test_shop.py
   /^\/(posters|covers|school)\//, // pictures and a stylesheet

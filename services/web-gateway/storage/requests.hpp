@@ -49,7 +49,7 @@ base::uuid request_audit(
 base::uuid request_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_look_at = {});
 
-// The student is at a lesson that waits in line with the rest of a purchase: its call to Boomstream is to go
+// The student is at a lesson that may wait in line behind other grants: its call to Boomstream is to go
 // first. Travels as devices_requested with the lesson, at most once in 5 s. A lost request costs only time.
 void request_lesson_first(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id);

@@ -273,6 +273,7 @@ struct school : classroom
                     {{"code", "SINGLE"}, {"kind", "single"}}}},
             {"POST /admin/courses/{course_id}/subscription/retry",
                 {"/admin/courses/5/subscription/retry", whose::course_5}},
+            {"GET /admin/courses/{course_id}/links", {"/admin/courses/5/links", whose::course_5}},
             {"GET /admin/courses/{course_id}/free-lessons",
                 {"/admin/courses/5/free-lessons", whose::course_5}},
             {"POST /admin/courses/{course_id}/free-lessons",

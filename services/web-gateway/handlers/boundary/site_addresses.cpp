@@ -19,4 +19,9 @@ std::string origin_of(const std::string& url)
     return url.substr(0, host == url.npos ? url.npos : url.find('/', host + 3));
 }
 
+std::string path_of_lesson_link(std::int64_t course_id, std::int64_t lesson_id)
+{
+    return "/go/" + std::to_string(course_id) + "/" + std::to_string(lesson_id);
+}
+
 } // namespace coursegate::web_gateway

@@ -2,6 +2,7 @@
 // framing.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 namespace coursegate::web_gateway {
@@ -28,5 +29,8 @@ struct site_addresses
 
 // The origin of `url`: https://play.example[:port].
 std::string origin_of(const std::string& url);
+
+// "/go/5/501". Authors have pasted these paths into Stepik, so their form must never change.
+std::string path_of_lesson_link(std::int64_t course_id, std::int64_t lesson_id);
 
 } // namespace coursegate::web_gateway

@@ -37,6 +37,11 @@ std::vector<std::string> destinations_in(const http::request& request)
     return out;
 }
 
+bool is_lesson_link(std::string_view path)
+{
+    return path.starts_with("/go/");
+}
+
 // "/shop/<id>", and what is below it.
 std::optional<base::uuid> product_in(std::string_view path)
 {
@@ -106,6 +111,18 @@ std::string remembered_destination(const http::request& request)
     return {};
 }
 
+void remember_lesson(const http::request& request, http::response& response, const std::string& next)
+{
+    if (is_lesson_link(safe_next(next)) && remembered_lesson(request) != next)
+        remember_destination(request, response, "lesson", next);
+}
+
+std::string remembered_lesson(const http::request& request)
+{
+    const auto next = remembered_destination(request);
+    return is_lesson_link(next) ? next : std::string();
+}
+
 async::task<std::string> purpose_of(gateway& g, const http::request& request, std::string next)
 {
     const auto language = reader_of(request).language;
@@ -116,6 +133,8 @@ async::task<std::string> purpose_of(gateway& g, const http::request& request, st
     if (path == "/help/ask")
         co_return g.pages.text(
             language, say("Sign in to write your question, so that the answer can reach you."));
+    if (is_lesson_link(path))
+        co_return g.pages.text(language, say("Sign in to watch the lesson's video."));
     if (is_invitation_page(path))
         co_return g.pages.text(language, say("Sign in to accept the invitation."));
     const auto product_id = product_in(path);

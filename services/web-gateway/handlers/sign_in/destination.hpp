@@ -28,6 +28,11 @@ void remember_destination(
 // That of the query's `state`; the newest if the query has no `state`. Empty: none.
 std::string remembered_destination(const http::request& request);
 
+// A sign-in link from the bot or from staff has no `next`. So the sign-in page stores `next` in the cookie if it is a
+// lesson's link, and remembered_lesson() returns it, or an empty string.
+void remember_lesson(const http::request& request, http::response& response, const std::string& next);
+std::string remembered_lesson(const http::request& request);
+
 // The sentence that says what signing in is for: "Sign in to buy “Python” for 1 500 ₽". Titles and prices come
 // from the database, never from `next`. Empty if there is nothing to say, or the database is down.
 async::task<std::string> purpose_of(gateway& g, const http::request& request, std::string next);

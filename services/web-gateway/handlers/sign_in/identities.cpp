@@ -1,6 +1,7 @@
 #include "handlers/sign_in/identities.hpp"
 
 #include "domain/sign_in/identity_provider.hpp"
+#include "domain/sign_in/session.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
@@ -56,6 +57,8 @@ async::task<http::response> identities_page(gateway& g, http::request& request, 
         }
         data["ways"].push_back(std::move(one));
     }
+    if (const auto next = request.query.get("next"))
+        data["next"] = safe_next(*next);
     data["none"] = data["ways"].empty();
     if (request.query.get("by_bot") && linked.count(identity_provider::telegram) > 0)
         data["bot"] = has_bot(g) ? g.addresses.bot_link() : std::string();

@@ -292,7 +292,9 @@ async::task<http::response> login_page(gateway& g, http::request& request)
         co_return on;
     }
     const said nothing;
-    co_return co_await show_login(g, request, 200, nothing, t);
+    auto page = co_await show_login(g, request, 200, nothing, t);
+    remember_lesson(request, page, t.next);
+    co_return page;
 }
 
 // A crash before COMMIT stores neither the session nor the failure. A crash between COMMIT and the response

@@ -95,6 +95,12 @@ async::task<http::response> gone(gateway& g, http::request& request, std::string
     co_return say_why(g, reader_of(request), 404, heading, is_gone, with_next("/login", next));
 }
 
+std::string destination_of_link(const http::request& request, const std::string& next)
+{
+    const auto wanted = next.empty() ? way_back_of(request) : next;
+    return wanted.empty() ? remembered_lesson(request) : wanted;
+}
+
 } // namespace
 
 kept_response let_in_again(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
@@ -193,7 +199,7 @@ async::task<http::response> link_form(gateway& g, http::request& request)
         const bool is_in = used || co_await goes_on(g, session_token);
         const auto way = used ? used->signed_in_by : std::string();
         if (is_in) {
-            const auto wanted = next.empty() ? way_back_of(request) : next;
+            const auto wanted = destination_of_link(request, next);
             const auto first = co_await first_page(g, session_token, wanted);
             co_return signed_in_answer(
                 session_token, way == "staff_link" ? path_to_lasting_way(first) : first, way);

@@ -7,11 +7,12 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/student/dashboard_html.hpp"
 #include "handlers/student/found_lesson.hpp"
+#include "handlers/student/lesson_link.hpp"
 #include "handlers/student/lesson_place.hpp"
 #include "handlers/student/player.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/catalog.hpp"
-#include "storage/catalog/locks.hpp"
+#include "storage/catalog/free_lessons.hpp"
 #include "storage/learning.hpp"
 #include "storage/people/students.hpp"
 #include "storage/requests.hpp"
@@ -33,8 +34,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// By subscription.
-using typed_codes = std::map<std::string, base::secret>;
+// By part.
+using typed_codes = std::map<int, base::secret>;
 
 class writer
 {
@@ -76,9 +77,8 @@ public:
         out["progress"] = progress_json(p.t);
         out["last_read_at"] = json_of(p.t.enrolment ? p.t.enrolment->last_read_at : std::nullopt);
         out["parts"] = nlohmann::json::array();
-        if (p.seen == look::open)
-            for (const auto& part : parts(p, std::nullopt))
-                out["parts"].push_back({{"part", part.at("part")}, {"title", part.at("part_title")}});
+        for (const auto& part : parts(p, std::nullopt))
+            out["parts"].push_back({{"part", part.at("part")}, {"title", part.at("part_title")}});
         out["before"] = json_of(p.before ? std::optional(p.before->id) : std::nullopt);
         out["after"] = json_of(p.after ? std::optional(p.after->t.lesson.id) : std::nullopt);
         return out;
@@ -103,8 +103,8 @@ public:
         out["before"] = p.before ? neighbour(*p.before, p.t.course.id) : nlohmann::json();
         out["after"] = p.after ? next_lesson(*p.after, p.seen == look::open) : nlohmann::json();
         out["sentence"] = told_of(p).sentence; // for screen readers
+        out["parts"] = parts(p, waiting, codes);
         if (p.seen == look::open) {
-            out["parts"] = parts(p, waiting, codes);
             out["about_video"] = about_video(p.t);
             if (says_more(p.t))
                 out["note"] = why(p);
@@ -182,6 +182,8 @@ private:
         auto out = nlohmann::json::array();
         std::string last; // consecutive parts with the same code show it once
         for (const auto& m : p.t.media) {
+            if (watchable_part(p.t, m.part) == nullptr)
+                continue;
             nlohmann::json one;
             one["part"] = m.part;
             one["is_last"] = &m == &p.t.media.back();
@@ -194,9 +196,7 @@ private:
             one["position"] = position_in(p.t, m.part);
             one["frame"] = waiting && waiting->part == m.part ? "/play/" + play_secret(g_, waiting->link_id)
                                                               : std::string();
-            if (const auto code = codes.find(subscription_of(p.t, m).value_or(""));
-                code != codes.end() && code->second.expose() != last)
-            {
+            if (const auto code = codes.find(m.part); code != codes.end() && code->second.expose() != last) {
                 last = code->second.expose();
                 one["typed_code"] = input::shown_code(last);
             }
@@ -223,8 +223,11 @@ private:
         nlohmann::json out;
         out["sentence"] = told.sentence;
         out["action"] = p.follows ? std::string() : told.action;
+        out["link"] = told.link.value_or("");
         // Hide the link from staff: that page links the Stepik account of whoever opens it.
-        out["link"] = student_ != nullptr && told.link == link_stepik ? "" : told.link.value_or("");
+        if (told.link == link_stepik || told.link == courses::connect_stepik_path)
+            out["link"] =
+                student_ != nullptr ? "" : returning_to_lesson(*told.link, p.t.course.id, p.t.lesson.id);
         out["to_author"] = told.to_author;
         auto& facts = out["facts"] = nlohmann::json::array();
         const auto fact = [&](std::string_view what, std::string is) {
@@ -274,6 +277,30 @@ struct asked_lesson
     lesson_homework homework{};
 };
 
+// What a locked lesson says about the student's last check, while that is pending or has failed; else empty.
+std::string check_notice(const texts::voice& say_it, const student_view& view, const found_lesson& found)
+{
+    for (const auto& c : view.courses) {
+        if (c.course.id != found.t.course.id || !c.last_check || found.seen != look::locked)
+            continue;
+        const auto& check = c.last_check->state;
+        if (!check.finished_at)
+            return say_it.text(say("Checking your results on Stepik…"));
+        const bool was_read_since = c.enrolment && c.enrolment->last_read_at > check.finished_at;
+        if (check.outcome == "failed" && found.at == stage::steps_missing && !was_read_since)
+            return say_it.text(
+                say("The check did not work out: Stepik could not be read. Try again in a minute."));
+    }
+    return {};
+}
+
+// Whether a call for the lesson may be queued behind other calls. Its videos are requested one after another.
+bool may_be_queued(const found_lesson& found)
+{
+    return found.at == stage::being_decided || found.at == stage::wanted ||
+           (found.at == stage::asked && found.t.media.size() > 1);
+}
+
 // The page's data, for a lesson that is in one course.
 nlohmann::json whole_page(const gateway& g, const reader& seen_by, const asked_lesson& seen,
     const std::optional<play_link>& waiting, const seen_as* student = nullptr)
@@ -284,17 +311,8 @@ nlohmann::json whole_page(const gateway& g, const reader& seen_by, const asked_l
     out.update(lesson_list(say_it, seen.view, found.t, student));
     out["homework"] = homework_json(say_it, seen.homework, found.t.lesson.id);
     out["is_free"] = seen.is_free;
+    out["check_notice"] = check_notice(say_it, seen.view, found);
     return out;
-}
-
-typed_codes codes_of(db::transaction& tx, const gateway& g, const visitor& who, const found_lesson& p)
-{
-    std::vector<std::string> subscriptions;
-    for (const auto& m : p.t.media)
-        if (watchable_part(p.t, m.part) != nullptr)
-            subscriptions.push_back(subscription_of(p.t, m).value_or(""));
-    return subscriptions.empty() ? typed_codes()
-                                 : codes_at_boomstream(tx, g.keys, who.user_id, subscriptions);
 }
 
 async::task<asked_lesson> read_asked(gateway& g, http::request& request, const visitor& who)
@@ -308,7 +326,7 @@ async::task<asked_lesson> read_asked(gateway& g, http::request& request, const v
         if (out.in_courses.size() == 1) {
             const auto& found = out.in_courses.front();
             out.waiting = waiting_play_link(tx, who.session_id, found.t.course.id, lesson_id);
-            out.codes = codes_of(tx, g, who, found);
+            out.codes = codes_at_boomstream(tx, g.keys, who.user_id, found.t);
             out.is_free =
                 found.seen != look::open && !free_videos_of(tx, found.t.course.id, lesson_id).empty();
             out.homework = homework_of(tx, who.user_id, found.t.course.id, lesson_id);
@@ -317,7 +335,7 @@ async::task<asked_lesson> read_asked(gateway& g, http::request& request, const v
     };
     auto seen = co_await g.db.snapshot(body);
     const auto& here = seen.in_courses.front();
-    if (here.t.is_given() && (here.at == stage::wanted || here.at == stage::being_decided)) {
+    if (may_be_queued(here)) {
         const auto by = who.acting(request);
         auto hurry = [&](db::transaction& tx) {
             request_lesson_first(tx, by, who.user_id, here.t.course.id, lesson_id);

@@ -1,0 +1,49 @@
+#include "handlers/catalog/lesson_links_page.hpp"
+
+#include "handlers/boundary/staff.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "storage/catalog/catalog.hpp"
+
+#include "coursegate/courses/syllabus.hpp"
+#include "coursegate/courses/trail.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+nlohmann::json links_by_module(db::transaction& tx, const gateway& g, const course& c)
+{
+    const auto syllabus = courses::read_syllabus(tx, c, "");
+    auto modules = nlohmann::json::array();
+    for (const auto& entry : syllabus->lessons) {
+        const auto& l = entry.lesson;
+        if (l.vanished)
+            continue;
+        if (modules.empty() || modules.back()["module_id"] != l.module_id)
+            modules.push_back({{"module_id", l.module_id}, {"module_title", l.module_title}});
+        modules.back()["lessons"].push_back({{"lesson_id", l.id}, {"lesson_title", l.name()},
+            {"has_video", !entry.media.empty()}, {"on_stepik", courses::stepik_link(l.id, {})},
+            {"link", g.addresses.site + path_of_lesson_link(c.id, l.id)}});
+    }
+    return modules;
+}
+
+} // namespace
+
+async::task<http::response> lesson_links_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto course_id = path_id(request, "course_id");
+    must_see(who, course_id);
+    auto body = [&](db::transaction& tx) {
+        const auto c = course_named(tx, course_id, "course");
+        auto out = course_head(c, "links", who);
+        out["modules"] = links_by_module(tx, g, c);
+        return out;
+    };
+    auto data = co_await g.db.snapshot(body);
+    co_return show_admin(g, who, "/admin/courses", "course_links", std::move(data));
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,110 @@
+#include "handlers/student/lesson_link.hpp"
+
+#include "domain/refused.hpp"
+#include "handlers/boundary/staff.hpp"
+#include "handlers/sign_in/destination.hpp"
+#include "handlers/student/found_lesson.hpp"
+#include "storage/catalog/free_lessons.hpp"
+#include "storage/learning.hpp"
+#include "storage/requests.hpp"
+#include "storage/student/recent_checks.hpp"
+
+#include "coursegate/courses/entitlements.hpp"
+#include "coursegate/site/pages.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// Any site can make a browser follow the link, and each check takes a call from all courses' Stepik budget.
+constexpr int max_link_checks_per_hour = 60;
+
+struct link_target
+{
+    std::string redirect; // empty: show how to join the course
+    nlohmann::json how_to_join{};
+};
+
+// Empty if the visitor does not have the course.
+std::optional<found_lesson> linked_lesson(
+    db::transaction& tx, const student_view& view, std::int64_t course_id, std::int64_t lesson_id)
+{
+    for (const auto& c : view.courses)
+        if (c.course.id == course_id)
+            return lessons_named(view, lesson_id, course_id).front();
+    if (std::ranges::count(courses_with_lesson(tx, lesson_id), course_id) == 0)
+        throw refused(
+            refusal::not_found, slug::lesson_not_found, "This is not a lesson of yours.", "lesson_id");
+    return std::nullopt;
+}
+
+void request_link_check(
+    db::transaction& tx, const actor& by, const student_view& view, std::int64_t course_id)
+{
+    const auto& student = view.student;
+    if (!student.stepik_user_id)
+        return;
+    const auto recent = recent_checks_of(tx, *student.stepik_user_id, course_id);
+    if (!recent.is_in_cooldown && recent.in_last_hour < max_link_checks_per_hour)
+        request_sync(tx, by, course_id, *student.stepik_user_id, student.user_id);
+}
+
+// Has no titles, because the course may be private.
+nlohmann::json join_course_data(db::transaction& tx, const gateway& g, const student_view& view,
+    std::int64_t course_id, std::int64_t lesson_id)
+{
+    const auto stepik_user_id = view.student.stepik_user_id;
+    const auto reserved = courses::reservation_of(tx, course_id);
+    nlohmann::json out;
+    out["course_id"] = course_id;
+    out["lesson_id"] = lesson_id;
+    out["lesson_link"] = path_of_lesson_link(course_id, lesson_id);
+    out["has_stepik"] = stepik_user_id.has_value();
+    out["is_checking"] = stepik_user_id && recent_checks_of(tx, *stepik_user_id, course_id).is_pending;
+    out["connect_stepik"] = returning_to_lesson(g.addresses.page_to_link_stepik(), course_id, lesson_id);
+    out["on_stepik"] = courses::stepik_course_link(course_id);
+    out["is_free"] = !free_videos_of(tx, course_id, lesson_id).empty();
+    if (reserved && std::ranges::count(reserved->free_lessons, lesson_id) == 0)
+        out["for_buyers"]["offer"] = reserved->path;
+    return out;
+}
+
+} // namespace
+
+std::string returning_to_lesson(const std::string& page, std::int64_t course_id, std::int64_t lesson_id)
+{
+    return page.empty() ? page : with_next(page, path_of_lesson_link(course_id, lesson_id));
+}
+
+// A crash before COMMIT requests nothing, and a reload or regular polling reads the student. After COMMIT the
+// request is in the outbox. A second reading finds no new pass.
+async::task<http::response> lesson_link_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto course_id = path_id(request, "course_id");
+    const auto lesson_id = path_id(request, "lesson_id");
+    const bool is_click = request.method == "GET" && !request.query.get("update");
+    const bool is_staff = rights_of(who, right::member).sees(course_id);
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) -> link_target {
+        const auto view = read_view(tx, who.user_id);
+        const auto own = linked_lesson(tx, view, course_id, lesson_id);
+        const bool must_connect = view.student.must_connect_for(course_id);
+        if (is_click && !must_connect && (!own || own->seen != look::open))
+            request_link_check(tx, by, view, course_id);
+        if (own || is_staff)
+            return {path_of_lesson(lesson_id, course_id)};
+        if (must_connect)
+            return {returning_to_lesson(std::string(courses::connect_stepik_path), course_id, lesson_id)};
+        return {"", join_course_data(tx, g, view, course_id, lesson_id)};
+    };
+    const auto target = co_await g.db.transact(body);
+    if (!target.redirect.empty())
+        co_return http::response::redirect(target.redirect);
+    co_return g.pages.show("join_course", target.how_to_join, reader_of(who));
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,17 @@
+// The link that an author puts into a lesson on Stepik. Regular polling may take minutes to reach a student of a
+// large course, so the link has that student read first. The lesson's page then updates itself.
+#pragma once
+
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+// `page`, which links or connects Stepik, with the lesson's link as its `next`. Empty if `page` is empty.
+std::string returning_to_lesson(const std::string& page, std::int64_t course_id, std::int64_t lesson_id);
+
+// GET /go/{course_id}/{lesson_id}: requests the student's results, and redirects to the lesson. A visitor who is
+// not in the course is told how to join it; that page updates itself with ?update=1, which requests nothing.
+// Throws `refused` (lesson_not_found) if the course has no such lesson.
+async::task<http::response> lesson_link_page(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

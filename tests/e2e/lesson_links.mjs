@@ -1,0 +1,46 @@
+// lesson_links.mjs SITE STEPIK PICTURES FACTS: an author copies a lesson's link, and students follow it.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './axe.mjs';
+import { forgetCookies, onEachScreen, showsBriefly } from './browser.mjs';
+import { signInByLink } from './sign_in.mjs';
+
+const [site, stepik, pictures, facts] = process.argv.slice(2);
+const { course, lesson, unsolved, withoutVideo, author, students, isFree } = JSON.parse(facts);
+
+await onEachScreen(site, async (page, screen) => {
+  const look = async (name) => {
+    if (isFree) return;
+    await assertAccessible(page, name);
+    await page.screenshot({ path: `${pictures}/lesson-link-${name}-${screen}.png` });
+  };
+
+  await signInByLink(page, site, author);
+  await page.goto(`${site}/admin/courses/${course}/links`);
+  const row = page.locator('.link-to-copy', { has: page.locator(`input[value$="/${lesson}"]`) });
+  await showsBriefly(row.getByRole('button'), 'Copied', () => row.getByRole('button').click());
+  const link = await row.locator('input').inputValue();
+  await look('list');
+  await forgetCookies(page);
+
+  if (screen === 'desk') { // a newcomer signs in with Stepik
+    await page.goto(link);
+    await page.locator('a[href^="/login/stepik"]').click();
+  } else { // a student who is signed in already connects Stepik
+    await signInByLink(page, site, 'unlinked@example.org');
+    await page.goto(link);
+    await look('join');
+    if (!isFree) await page.getByRole('link', { name: 'Connect Stepik' }).click();
+    await page.locator('form[action="/profile/identities/stepik/link"] button').click();
+  }
+  await page.locator('input[name=user]').fill(String(students[screen]));
+  await page.getByRole('button', { name: 'Authorize' }).click();
+  await page.locator('#part-2 form.player').waitFor();
+  assert.equal(page.url(), `${site}/lessons/${lesson}?course=${course}`);
+  await look('open');
+
+  await page.goto(`${site}/go/${course}/${unsolved}`);
+  await page.locator('.closed').getByRole('link', { name: 'Solve on Stepik' }).waitFor();
+  await page.getByText('Checking your results').waitFor({ state: 'detached' });
+  await page.goto(`${site}/go/${course}/${withoutVideo}`);
+  await page.locator('.closed').getByRole('img', { name: 'no video yet' }).waitFor();
+}, [], [stepik]);
