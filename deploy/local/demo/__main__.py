@@ -144,7 +144,7 @@ def fill_shop(system, author, student):
         call(
             "PUT",
             f"{site}/v1/courses/{losses.COURSE}/free-lessons",
-            {"lessons": [{"lesson_id": free}]},
+            {"lessons": [{"lesson_id": free}], "subscription_code": "SBXVISIT"},
             system.secret("ADMIN_API_TOKEN"),
         )
         reviews = sell_work(

@@ -31,6 +31,10 @@ constexpr db::statement select_students{"student.courses", R"(
         from access.v_reserved_courses order by course_id, since) reserved on reserved.course_id = c.course_id
       left join catalog.v_access_ends ends on ends.course_id = c.course_id)
     select u.user_id, u.stepik_user_id, u.has_code,
+      array(select course_id from learning.v_token_courses where not exists (
+        select from accounts.v_stepik_connections k where k.stepik_user_id = u.stepik_user_id
+          and not exists (select from learning.v_lost_connections lost
+            where lost.stepik_user_id = k.stepik_user_id and lost.connection_id = k.connection_id))) as to_connect,
       exists (select from access.v_requests where user_id = u.user_id
         and (kind <> 'grant' or for_student is not null)) as has_words,
       exists (select from access.v_used_up where user_id = u.user_id) as lacks_devices, s.*
@@ -61,6 +65,8 @@ constexpr db::statement select_students{"student.courses", R"(
           array_agg(coalesce((date_part('epoch', confirmed_at) * 1000000)::bigint, 0))
             filter (where state = 'confirmed') as open_since,
           array_agg(lent) filter (where state = 'confirmed') as open_lent,
+          array_agg(has_group_code::int) filter (where state = 'confirmed') as open_in_group,
+          array_agg(array_to_string(videos, '/')) filter (where state = 'confirmed') as open_videos,
           json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
             'next_try_at', next_try_at, 'asked_at', asked_at, 'lent', lent, 'lent_by', entitled_by,
             'revoked_at', revoked_at)) filter (where state <> 'confirmed') as not_open
@@ -91,7 +97,7 @@ constexpr db::statement select_provider{"student.provider",
     " from access.v_provider_health where course_id = $1"};
 
 constexpr db::statement select_used_up{"student.used_up",
-    "select subscription_code from access.v_used_up where user_id = $1 and course_id = $2"};
+    "select subscription_code, boom_media from access.v_used_up where user_id = $1 and course_id = $2"};
 
 constexpr db::statement select_may_open{"student.may_open_own",
     "select exists (select from accounts.v_roles where user_id = $1"
@@ -100,6 +106,15 @@ constexpr db::statement select_may_open{"student.may_open_own",
 std::optional<base::time_point> time_of(std::int64_t microseconds)
 {
     return microseconds == 0 ? std::nullopt : std::optional(base::time_point(base::duration(microseconds)));
+}
+
+// "AAAAAAAA/BBBBBBBB". PostgreSQL has no arrays of arrays that differ in length.
+std::vector<std::string> split_videos(std::string_view joined)
+{
+    std::vector<std::string> out;
+    for (std::size_t from = 0; from < joined.size(); from += out.back().size() + 1)
+        out.emplace_back(joined.substr(from, joined.find('/', from) - from));
+    return out;
 }
 
 student_course read_course(const pqxx::row& r)
@@ -199,6 +214,8 @@ private:
         auto open_in = all<std::string>("open_in");
         const auto open_since = all<std::int64_t>("open_since");
         const auto open_lent = all<std::int64_t>("open_lent");
+        const auto open_in_group = all<std::int64_t>("open_in_group");
+        const auto open_videos = all<std::string>("open_videos");
         for (std::size_t i = 0; i < open.size(); ++i) {
             auto* l = lesson(open[i]);
             if (l == nullptr)
@@ -207,6 +224,8 @@ private:
             g.state = "confirmed";
             g.subscription_code = std::move(open_in[i]);
             g.confirmed_at = time_of(open_since[i]);
+            g.has_group_code = open_in_group[i] != 0;
+            g.videos = split_videos(open_videos[i]);
             note_lent(g, open_lent[i]);
         }
         if (const auto text = db::get_optional<std::string>(row_, "not_open"))
@@ -269,6 +288,7 @@ bool add_row(
 {
     out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
     out.has_code = db::get<bool>(r, "has_code");
+    out.courses_to_connect = db::get<std::vector<std::int64_t>>(r, "to_connect");
     if (r["course_id"].is_null())
         return true;
     auto& c = out.courses.emplace_back(read_course(r));
@@ -330,9 +350,11 @@ void read_used_up(db::transaction& tx, const base::uuid& user_id, std::int64_t c
 {
     for (const auto& r : tx.exec(select_used_up, user_id, course_id)) {
         const auto code = db::get<std::string>(r, "subscription_code");
+        const auto video = db::get_optional<std::string>(r, "boom_media"); // none: the code of a group
         for (auto* all : grants)
             for (auto& g : *all)
-                g.has_no_devices = g.has_no_devices || g.subscription_code == code;
+                g.has_no_devices |=
+                    g.subscription_code == code && (!video || std::ranges::count(g.videos, *video) > 0);
     }
 }
 

@@ -4,8 +4,7 @@
 
 namespace coursegate::courses {
 
-BOOST_DESCRIBE_STRUCT(
-    media_part, (), (lesson_id, part, boom_media, subscription_code, title, seconds, lock_code, left_former))
+BOOST_DESCRIBE_STRUCT(media_part, (), (lesson_id, part, boom_media, subscription_code, title, seconds))
 BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, rule, days))
 
 namespace {
@@ -17,8 +16,7 @@ constexpr db::statement select_structure{"learning.structure", R"(
     order by module_position, module_id, lesson_position, lesson_id)"};
 
 constexpr db::statement select_media{"catalog.media", R"(
-    select m.lesson_id, m.part, m.boom_media, m.subscription_code, m.title, v.seconds, v.poster_id,
-      v.lock_code, coalesce(v.left_former, false) as left_former
+    select m.lesson_id, m.part, m.boom_media, m.subscription_code, m.title, v.seconds, v.poster_id
     from catalog.v_lesson_media m left join access.v_media v using (course_id, boom_media)
     where m.course_id = $1 order by m.lesson_id, m.part)"};
 

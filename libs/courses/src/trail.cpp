@@ -9,24 +9,25 @@ namespace {
 
 std::string site_of_stepik = "https://stepik.org";
 
-const trail_grant* grant_for(const trail& t, const std::string& subscription)
+const std::optional<std::string>& assigned_subscription(const trail& t, const media_part& part)
 {
-    const auto found = std::find_if(t.grants.begin(), t.grants.end(),
-        [&](const trail_grant& g) { return g.subscription_code == subscription; });
-    return found == t.grants.end() ? nullptr : &*found;
+    return part.subscription_code ? part.subscription_code : t.course.default_subscription;
+}
+
+// The video was added to an open lesson, and its own code is still being created.
+bool awaits_code(const trail& t, const media_part& part)
+{
+    return playing_grant(t, part) == nullptr && std::ranges::any_of(t.grants, [&](const trail_grant& g) {
+        return g.state == "confirmed" && g.subscription_code == assigned_subscription(t, part);
+    });
 }
 
 // The stage that follows from the grants alone; empty if the rules must decide.
 std::optional<stage> stage_of_grants(const trail& t)
 {
-    const bool all_confirmed = std::all_of(t.media.begin(), t.media.end(), [&](const media_part& part) {
-        const auto code = subscription_of(t, part);
-        const auto* grant = code ? grant_for(t, *code) : nullptr;
-        return grant != nullptr && grant->state == "confirmed";
-    });
-    const auto has_lock = [](const media_part& part) { return part.lock_code.has_value(); };
-    if (all_confirmed && std::any_of(t.media.begin(), t.media.end(), has_lock))
-        return stage::open; // even while it moves to its lock
+    if (std::ranges::all_of(
+            t.media, [&](const media_part& part) { return playing_grant(t, part) != nullptr; }))
+        return stage::open; // even while it moves to another subscription
     const auto any = [&](auto fits) { return std::any_of(t.grants.begin(), t.grants.end(), fits); };
     if (any([](const trail_grant& g) { return g.state == "failed" && !g.next_try_at; }))
         return stage::needs_author;
@@ -36,14 +37,23 @@ std::optional<stage> stage_of_grants(const trail& t)
         return stage::asked;
     if (any([](const trail_grant& g) { return g.state == "wanted"; }))
         return stage::wanted;
-    if (!t.grants.empty() && all_confirmed)
-        return stage::open;
+    if (t.says.open && !t.says.missing &&
+        std::ranges::any_of(t.media, [&](const media_part& part) { return awaits_code(t, part); }))
+        return stage::being_decided;
     return std::nullopt;
+}
+
+bool waits_for_stepik(reason why)
+{
+    return why == reason::no_stepik_account || why == reason::not_enrolled || why == reason::not_passed ||
+           why == reason::left_course;
 }
 
 // The stage that follows from the verdict, when the grants decide nothing.
 stage stage_of_reason(reason why, const trail& t)
 {
+    if (waits_for_stepik(why) && t.student.must_connect_for(t.course.id))
+        return stage::not_connected;
     const bool can_read = t.reading && t.reading->ok;
     if (!t.enrolment && (why == reason::not_passed || why == reason::cannot_be_passed))
         why = reason::not_enrolled; // the student must enrol first
@@ -100,34 +110,48 @@ stage stage_of_reason(reason why, const trail& t)
 
 } // namespace
 
+bool trail_student::must_connect_for(std::int64_t course_id) const
+{
+    return std::ranges::find(courses_to_connect, course_id) != courses_to_connect.end();
+}
+
 std::string_view to_string(stage s)
 {
-    static constexpr base::words<stage, 25> all{
+    static constexpr base::words<stage, 26> all{
         {{{stage::open, "open"}, {stage::revoked, "revoked"}, {stage::access_ended, "access_ended"},
             {stage::left_course, "left_course"}, {stage::teaches, "teaches"}, {stage::no_video, "no_video"},
             {stage::no_subscription, "no_subscription"}, {stage::no_account, "no_account"},
             {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
             {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
-            {stage::stepik_unreadable, "stepik_unreadable"}, {stage::to_be_bought, "to_be_bought"},
-            {stage::steps_missing, "steps_missing"}, {stage::waits_for_days, "waits_for_days"},
-            {stage::waits_for_previous, "waits_for_previous"}, {stage::waits_for_author, "waits_for_author"},
-            {stage::cannot_be_passed, "cannot_be_passed"}, {stage::not_in_course, "not_in_course"},
-            {stage::wanted, "wanted"}, {stage::asked, "asked"}, {stage::retrying, "retrying"},
-            {stage::needs_author, "needs_author"}, {stage::being_decided, "being_decided"}}}};
+            {stage::not_connected, "not_connected"}, {stage::stepik_unreadable, "stepik_unreadable"},
+            {stage::to_be_bought, "to_be_bought"}, {stage::steps_missing, "steps_missing"},
+            {stage::waits_for_days, "waits_for_days"}, {stage::waits_for_previous, "waits_for_previous"},
+            {stage::waits_for_author, "waits_for_author"}, {stage::cannot_be_passed, "cannot_be_passed"},
+            {stage::not_in_course, "not_in_course"}, {stage::wanted, "wanted"}, {stage::asked, "asked"},
+            {stage::retrying, "retrying"}, {stage::needs_author, "needs_author"},
+            {stage::being_decided, "being_decided"}}}};
     return all.of(s);
+}
+
+const trail_grant* playing_grant(const trail& t, const media_part& part)
+{
+    const trail_grant* former = nullptr;
+    for (const auto& g : t.grants) {
+        if (g.state != "confirmed")
+            continue;
+        const bool has_video = std::ranges::find(g.videos, part.boom_media) != g.videos.end();
+        if (g.subscription_code == assigned_subscription(t, part) && (has_video || g.has_group_code))
+            return &g;
+        if (has_video)
+            former = &g;
+    }
+    return former;
 }
 
 std::optional<std::string> subscription_of(const trail& t, const media_part& part)
 {
-    const auto& authors = part.subscription_code ? part.subscription_code : t.course.default_subscription;
-    if (!part.lock_code)
-        return authors;
-    // An older student watches in the author's subscription until the grant in the lock is confirmed.
-    const auto* in_lock = grant_for(t, *part.lock_code);
-    const auto* former = authors && !part.left_former ? grant_for(t, *authors) : nullptr;
-    const bool stays = former != nullptr && former->state != "revoked" &&
-                       (in_lock == nullptr || in_lock->state != "confirmed");
-    return stays ? authors : part.lock_code;
+    const auto* grant = playing_grant(t, part);
+    return grant != nullptr ? std::optional(grant->subscription_code) : assigned_subscription(t, part);
 }
 
 std::optional<base::time_point> opens_on(const trail& t)

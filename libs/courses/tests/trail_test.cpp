@@ -117,6 +117,8 @@ TEST_CASE("a lesson stands at exactly one stage")
         {"nothing of the lesson was ever read", [](trail& t) { t.progress.reset(); }, stage::steps_missing},
         {"tasks are missing and Stepik can't be read", [](trail& t) { t.reading->ok = false; },
             stage::stepik_unreadable},
+        {"the student's own token is missing", [](trail& t) { t.student.courses_to_connect = {t.course.id}; },
+            stage::not_connected},
         {"Stepik was never read", [](trail& t) { t.reading.reset(); }, stage::stepik_unreadable},
         {"the lesson is passed", [](trail& t) { t.progress->passed = true; }, stage::being_decided},
         {"a passed lesson does not care whether Stepik can be read now",
@@ -341,6 +343,25 @@ TEST_CASE("a lesson stands at exactly one stage")
                 t.progress->passed = true;
             },
             stage::being_decided},
+        {"a video of an open lesson has no code of its own yet",
+            [](trail& t) {
+                auto& g = add_grant(t, "confirmed");
+                g.has_group_code = false;
+                g.videos = {"REPLACED"};
+            },
+            stage::being_decided},
+        {"the former group plays the video while the move has failed",
+            [](trail& t) {
+                add_grant(t, "confirmed", "FORMER").videos = {t.media[0].boom_media};
+                add_grant(t, "failed");
+            },
+            stage::open},
+        {"the former group never had the video",
+            [](trail& t) {
+                add_grant(t, "confirmed", "FORMER").videos = {"REPLACED"};
+                add_grant(t, "wanted");
+            },
+            stage::wanted},
         {"a person closed it",
             [](trail& t) {
                 add_grant(t, "revoked");

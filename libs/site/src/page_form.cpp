@@ -14,6 +14,7 @@ namespace {
 // Field names and their labels on pages.
 constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"accent", say("Colour of buttons and links")},
+    {"subscription_code", say("Subscription")},
     {"email", say("E-mail")},
     {"first_name", say("First name")},
     {"last_name", say("Last name")},

@@ -80,15 +80,14 @@ std::vector<std::int64_t> wait_for_structure(json_api& gateway, names& known)
     return gradable;
 }
 
-// Attaches a video to every lesson, each in its own subscription, so that Boomstream itself enforces the
-// lock.
+// Attaches a video to every lesson. All share one subscription of type single, so each code opens one video.
 void attach_videos(json_api& sandbox, json_api& gateway)
 {
     const auto listed = sandbox.get("/control/subscriptions");
     auto rows = nlohmann::json::array();
     for (const auto& lesson : listed["lessons"])
         rows.push_back({{"lesson_id", lesson["lesson"]}, {"part", 1}, {"boom_media", lesson["media"]},
-            {"subscription_code", lesson["subscription"]}});
+            {"subscription_code", "SBXVIDEO"}});
     gateway.post(fmt::format("/v1/courses/{}/media", sample_course), {{"rows", rows}});
 }
 
@@ -128,7 +127,7 @@ std::vector<student> enrol(json_api& sandbox, json_api& gateway, std::int64_t co
 }
 
 // Creates people for visitors of the demo: the author of the course; Ann, who has passed some lessons; and a
-// second, unconnected course with its own students. All have the same ids and e-mails in each run. The author
+// second, unconnected and free course with its own students. All have the same ids and e-mails in each run. The author
 // and Ann use English, like the README.
 void invite_people(json_api& sandbox, json_api& gateway)
 {
@@ -154,9 +153,10 @@ void invite_people(json_api& sandbox, json_api& gateway)
         [](const nlohmann::json& c) { return c["course"] == authors_first_course; });
     if (is_there)
         return;
-    sandbox.post("/control/courses",
-        {{"course", authors_first_course}, {"title", "Python: первые шаги"}, {"client_id", "my-client"},
-            {"client_secret", "my-secret"}, {"boomstream_api_key", "my-boomstream-key"}});
+    sandbox.post(
+        "/control/courses", {{"course", authors_first_course}, {"title", "Python: первые шаги"},
+                                {"free", true}, {"client_id", "my-client"}, {"client_secret", "my-secret"},
+                                {"boomstream_api_key", "my-boomstream-key"}});
     auto people = nlohmann::json::array();
     for (const auto* name : {"boris", "clara", "dmitry"})
         people.push_back({{"user", first_guest + 1 + static_cast<std::int64_t>(people.size())},

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view canary_service = "monitor";
 
 // The round gets a lesson if its course has had none for $3 seconds. The lesson's video must need a new
-// buyer: if the student is already a buyer, Boomstream would not be called.
+// buyer: if the student already has the group's code, Boomstream would not be called.
 constexpr db::statement insert_round{"monitor.begin_round", R"(
     insert into monitor.rounds (round_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
@@ -24,7 +24,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
           and not exists (select from monitor.rounds r where r.course_id = c.course_id and r.piece = ''
             and r.closed_at > now() - $3::bigint * interval '1 second')
           and not exists (select from access.v_grants g where g.user_id = s.user_id and g.state <> 'revoked'
-            and (g.subscription_code = coalesce(m.subscription_code, c.default_subscription)
+            and ((g.has_group_code and g.subscription_code = coalesce(m.subscription_code, c.default_subscription))
               or (g.course_id, g.lesson_id) = (m.course_id, m.lesson_id)))
         order by l.module_position, l.lesson_position, m.part limit 1)
     from accounts.v_emails e join accounts.v_students s using (user_id)

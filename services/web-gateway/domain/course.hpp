@@ -27,6 +27,7 @@ struct course : courses::course
     base::time_point changed_at{};
     std::optional<base::time_point> stepik_keys_at{};    // when entered; empty: before this was stored
     std::optional<base::time_point> boomstream_key_at{}; // the same
+    std::optional<std::string> free_subscription{};      // in which visitors watch free lessons
 };
 
 // Settings from a PUT or from the environment. An empty optional keeps the current value (the default for a

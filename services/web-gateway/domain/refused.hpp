@@ -26,7 +26,6 @@ inline constexpr std::string_view no_stepik_account = "no_stepik_account";
 inline constexpr std::string_view proof_not_found = "proof_not_found";
 inline constexpr std::string_view request_not_found = "request_not_found";
 inline constexpr std::string_view rule_not_found = "rule_not_found";
-inline constexpr std::string_view single_subscription = "single_subscription";
 inline constexpr std::string_view structure_unknown = "structure_unknown";
 inline constexpr std::string_view too_many_keys = "too_many_keys";
 inline constexpr std::string_view user_not_found = "user_not_found";
@@ -34,7 +33,7 @@ inline constexpr std::string_view wrong_code = "wrong_code";
 
 inline constexpr std::array own{course_ambiguous, given_by_environment, has_another_account, lesson_not_found,
     module_not_found, no_stepik_account, proof_not_found, request_not_found, rule_not_found,
-    single_subscription, structure_unknown, too_many_keys, user_not_found, wrong_code};
+    structure_unknown, too_many_keys, user_not_found, wrong_code};
 } // namespace slug
 
 // The refusal for a lesson id that more than one course contains.

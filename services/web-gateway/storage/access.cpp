@@ -87,6 +87,8 @@ trail_grant read_grant(const pqxx::row& r)
     out.revoked_by = db::get_optional<std::string>(r, "revoked_by");
     out.revoke_reason = db::get_optional<std::string>(r, "revoke_reason");
     out.end_date = db::get_optional<base::time_point>(r, "end_date");
+    out.videos = db::get<std::vector<std::string>>(r, "videos");
+    out.has_group_code = db::get<bool>(r, "has_group_code");
     out.is_lent = db::get<bool>(r, "is_lent");
     out.has_lapsed = db::get<bool>(r, "has_lapsed");
     return out;

@@ -443,9 +443,9 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     };
     const auto question = o.by(annas, "POST", "/v1/me/questions", R"({"course_id": 5, "text": "When?"})");
     // What changes nothing, what needs a broker (test_first_grant.py), and what needs something to take back or an
-    // account beside this one, or a recording (tests/e2e/live), and has tests of its own.
+    // account beside this one, a recording (tests/e2e/live) or Boomstream, and has tests of its own.
     const std::set<std::string> elsewhere{
-        "tryKeys", "putBackParked", "undo", "mergeUsers", "uploadRecording"};
+        "tryKeys", "putBackParked", "undo", "mergeUsers", "uploadRecording", "changeSubscription"};
     const auto replace = [](std::string text, const std::string& what, const std::string& with) {
         for (auto at = text.find(what); at != text.npos; at = text.find(what, at + with.size()))
             text.replace(at, what.size(), with);

@@ -54,6 +54,7 @@ struct classroom
             R"({"parts": [{"part": 1, "boom_media": ")" + code + R"(", "subscription_code": "S)" + code +
                 "\"}]}");
         REQUIRE(put.status == 200);
+        g.sql("update catalog.subscriptions set kind = 'group' where subscription_code = 'S" + code + "'");
     }
 
     void grant(int lesson, const std::string& state, const std::string& confirmed_at = "null")
@@ -72,14 +73,15 @@ struct classroom
                   id + " order by part limit 1"));
     }
 
-    // By which Anna watches at Boomstream.
-    void know_code(const std::string& code, const std::string& subscription)
+    // By which Anna watches at Boomstream. Without a `video` it is the code of a group.
+    void know_code(const std::string& code, const std::string& subscription, const std::string& video = {})
     {
         const auto buyer = base::to_string(base::new_uuid());
         const auto box = g.keys().seal({"access.buyers", "hash_box", buyer}, base::secret(code));
         g.sql("delete from fixture.v_buyer_hashes where subscription_code = '" + subscription +
+              "' and coalesce(boom_media, '') = '" + video +
               "'; insert into fixture.v_buyer_hashes values ('" + anna + "', '" + subscription + "', '" +
-              buyer + "', '\\x" + base::to_hex(box) + "')");
+              buyer + "', '\\x" + base::to_hex(box) + "', nullif('" + video + "', ''))");
     }
 
     // Puts a key where its page would.

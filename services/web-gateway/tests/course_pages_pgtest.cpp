@@ -33,6 +33,7 @@ public:
     bool sees_grades = true;
     bool sees_learners = true;
     bool manages = false; // the application is that of an admin of the course
+    bool is_free = false; // the course is described as in a recorded response to a free course's owner
     bool is_down = false;
     std::vector<std::string> videos{"AAAAAAAA", "BBBBBBBB", "ZZZZZZZZ"}; // of the subscription GROUP1
     std::map<std::string, std::string> titles;                           // where they have one of their own
@@ -54,6 +55,7 @@ private:
         };
         return {{"POST", "/oauth2/token/", by(&providers::token)},
             {"GET", "/api/courses/{id}", by(&providers::course)},
+            {"GET", "/api/course-grades", by(&providers::grades)},
             {"GET", "/api/members", by(&providers::members)}, {"GET", "/api/users", by(&providers::users)},
             {"POST", "/api/ppv/{method}", by(&providers::boomstream)}};
     }
@@ -73,10 +75,20 @@ private:
         course["title"] = "Of <Stepik>";
         course["actions"]["view_grade_book"]["enabled"] = sees_grades;
         course["actions"]["manage_permissions"]["enabled"] = manages;
+        if (is_free)
+            course["actions"] = nlohmann::json::parse(R"({"view_grade_book_page": {"enabled": true},
+                "view_grade_book": {"enabled": false, "needs_plan": "enterprise"},
+                "manage_permissions": {"enabled": false, "needs_plan": "enterprise"},
+                "can_publish": {"enabled": true, "needs_plan": null}, "assist_course": "#", "admin_course": "#"})");
         course["learners_group"] = sees_learners ? nlohmann::json(77) : nlohmann::json();
         nlohmann::json out;
         out["courses"] = nlohmann::json::array({course});
         return http::response::json(200, out);
+    }
+    http::response grades(http::request&)
+    {
+        return sees_grades ? http::response::json(200, {{"course-grades", nlohmann::json::array()}})
+                           : http::response::json(403, {{"detail", "no permission"}});
     }
     http::response members(http::request& r)
     {
@@ -259,6 +271,32 @@ TEST_CASE("an author connects a further course on Stepik's word, and never anoth
     CHECK(o.connect("10", "right-id", "right-secret", "", "").header("Location") ==
           "/admin/courses/10?done=connected");
     CHECK(o.at.get("/admin/courses/10/team").says("Invite to the team"));
+}
+
+TEST_CASE("the owner of a free course connects it, and is told who will be visible", "[free]")
+{
+    office o;
+    o.as(R"({"role": "author", "course_id": 5})");
+    o.elsewhere.is_free = true;
+    const auto try_keys = [&] {
+        return o.g.call("POST", "/v1/courses/10/try-keys",
+            R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})");
+    };
+    CHECK(try_keys().size("/faults") == 0); // the flag is off, but Stepik responds
+    o.elsewhere.sees_grades = false;
+    CHECK(try_keys().at("/good") == "true");
+    CHECK_THAT(try_keys().at("/faults/0/sentence"), Catch::Contains("Enterprise"));
+    CHECK(o.connect("10", "right-id", "right-secret", "", "").header("Location") ==
+          "/admin/courses/10?done=connected");
+
+    o.g.sql(
+        "insert into learning.courses (course_id, progress_source, needed_plan) values (10, 'student_tokens', 'enterprise');"
+        "insert into fixture.v_course_health (course_id, ok, token_state) values (10, true, 'ok')");
+    const auto page = o.at.get("/admin/courses/10");
+    CHECK(page.says("only the students who have connected Stepik"));
+    CHECK(page.says("the plan “enterprise”"));
+    CHECK(page.says("This course needs sign-in with Stepik"));
+    CHECK(page.says("/login/stepik/callback"));
 }
 
 TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
@@ -630,4 +668,16 @@ TEST_CASE("an author finds a student on Stepik by e-mail, and links whom they kn
     o.g.sql("update accounts.users set stepik_user_id = null, email = 'nobody@example.net' where "
             "stepik_user_id = 901");
     CHECK(find().says("Stepik knows nobody with the e-mail nobody@example.net"));
+}
+
+TEST_CASE("the form of the keys names the videos that a new default subscription lacks")
+{
+    office o;
+    o.as(R"({"role": "author", "course_id": 5})");
+    o.g.sql("update catalog.lesson_media set subscription_code = null where lesson_id in (501, 504)");
+    const auto page = o.connect("5", "right-id", "right-secret", "right-key", "GROUP1");
+    CHECK(page.status == 422);
+    CHECK(page.says("lacks this video: Tasks (DDDDDDDD)"));
+    CHECK_FALSE(page.says("CCCCCCCC")); // it names its own subscription
+    CHECK(o.connect("5", "right-id", "right-secret", "right-key", "GROUP1", true).status == 303);
 }

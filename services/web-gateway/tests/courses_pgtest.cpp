@@ -61,7 +61,7 @@ TEST_CASE("a course is connected with sealed keys that no answer and no table sh
     CHECK(g.last_event("course_connected").at("/data") == R"({"course_id":247644,"source":"admin"})");
     CHECK(g.last_audit().at("/what") == "course.connect");
     CHECK(g.last_audit().at("/target") == "course/247644");
-    CHECK(g.one("select kind from catalog.v_subscriptions where subscription_code = 'SBXGROUP'") == "group");
+    CHECK(g.count("catalog.v_subscriptions where subscription_code = 'SBXGROUP' and kind is null") == 1);
 
     SECTION("the same again changes nothing")
     {

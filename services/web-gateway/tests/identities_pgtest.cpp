@@ -307,7 +307,8 @@ TEST_CASE("who is not known on Stepik is led to where it is linked")
         "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, "
         "cause, lane, attempts) values (gen_random_uuid(), '" +
         id + "', 5, 501, 'S', 'confirmed', 'manual', 'fresh', 1)");
-    CHECK(b.get("/lessons/502").says(way_on));
+    CHECK(b.get("/lessons/502")
+              .says("/profile/identities?next=%2Fgo%2F5%2F502\">Link Stepik in your profile.</a>"));
     CHECK(b.get("/dashboard").says(way_on));
 
     // An admin who looks at it would be led to their own profile.

@@ -111,31 +111,20 @@ TEST_CASE("one video in two rows, and one part in two rows, are refused")
     CHECK(refusal_of(plan, 2).field() == "part");
 }
 
-TEST_CASE("a single subscription holds one lesson")
-{
-    auto w = make_world();
-    w.kinds["ONE"] = "single";
-    w.existing.push_back(make_part(3, 1, "DDDDDDDD", "ONE"));
-    CHECK_FALSE(plan_media(w, {make_part(3, 2, "EEEEEEEE", "ONE")}).first_refused());
-    const auto plan = plan_media(w, {make_part(2, 2, "EEEEEEEE", "ONE")});
-    CHECK(refusal_of(plan, 0).slug() == "single_subscription");
-    CHECK(refusal_of(plan, 0).field() == "subscription_code");
-    CHECK(refusal_of(plan, 0).message().find("lesson 3") != std::string::npos);
-}
-
-TEST_CASE("the default subscription counts where a video names none")
+TEST_CASE("a single subscription holds many lessons and exposes none")
 {
     auto w = make_world();
     w.kinds["DEFAULT"] = "single";
-    w.existing = {make_part(1, 1, "AAAAAAAA")};
-    CHECK(refusal_of(plan_media(w, {make_part(2, 1, "BBBBBBBB")}), 0).slug() == "single_subscription");
+    const auto plan = plan_media(w, {make_part(3, 1, "DDDDDDDD")});
+    CHECK_FALSE(plan.first_refused());
+    CHECK(exposed_by(w, plan).empty());
 }
 
 TEST_CASE("a group exposes all its lessons, a single one and a group of one expose none")
 {
     auto w = make_world();
     w.kinds["ONE"] = "single";
-    w.kinds["NOBODY"] = "group";
+    w.kinds["DEFAULT"] = w.kinds["NOBODY"] = "group";
     w.existing.push_back(make_part(3, 1, "DDDDDDDD", "ONE"));
     w.existing.push_back(make_part(3, 2, "EEEEEEEE", "LONE"));
     const auto uses = subscription_uses(w);

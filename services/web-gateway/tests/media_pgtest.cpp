@@ -54,7 +54,7 @@ TEST_CASE("videos are attached, exchanged and taken away, and each change is tol
     CHECK(reply.at("/parts/0/title") == "Часть 1");
     CHECK(reply.at("/parts/1/subscription_code") == "null");
     REQUIRE(reply.size("/subscriptions") == 1);
-    CHECK(reply.at("/subscriptions/0/kind") == "group"); // the careful assumption
+    CHECK(reply.at("/subscriptions/0/kind") == "null"); // until Boomstream reports it
     CHECK(g.last_event("lesson_media_changed").at("/data") == R"({"course_id":5,"lesson_ids":[501]})");
     CHECK(g.last_audit().at("/what") == "media.change");
     CHECK(g.last_audit().at("/target") == "course/5/lesson/501");
@@ -214,7 +214,7 @@ TEST_CASE("the whole map is read, changed and set, unless somebody was faster")
           std::vector<std::string>{"AAAAAAAA", "CCCCCCCC"});
 }
 
-TEST_CASE("a subscription's kind is set, and a single one holds one lesson")
+TEST_CASE("a subscription's kind is set, and a single one holds many lessons")
 {
     running_gateway g;
     g.add_course();
@@ -230,14 +230,12 @@ TEST_CASE("a subscription's kind is set, and a single one holds one lesson")
     CHECK(single.at("/lessons") == "[501]");
     CHECK(g.events("lesson_media_changed") == events + 1);
     CHECK(g.last_audit().at("/what") == "subscription.set");
-    CHECK(g.last_audit().at("/before/kind") == "group");
+    CHECK(g.last_audit().at("/after/kind") == "single");
     CHECK(g.last_audit().at("/why") == "bought one");
     CHECK(g.one("select kind from catalog.v_subscriptions where subscription_code = 'SBX1'") == "single");
 
     auto before = g.everything();
     CHECK(put("SBX1", R"({"kind": "single"})").status == 200); // the same again
-    CHECK(g.call("PUT", lesson_502, parts({with(part(1, "BBBBBBBB"), "subscription_code", R"("SBX1")")}))
-              .refusal() == "409 single_subscription parts[0].subscription_code");
     CHECK(put("SBX1", R"({"kind": "double"})").refusal() == "400 invalid_value kind");
     CHECK(put("SBX1", "{}").refusal() == "400 missing_field kind");
     CHECK(put("S.X", R"({"kind": "single"})").refusal() == "400 invalid_value code");
@@ -249,9 +247,8 @@ TEST_CASE("a subscription's kind is set, and a single one holds one lesson")
                 .status == 200);
     REQUIRE(g.call("PUT", lesson_502, parts({with(part(1, "BBBBBBBB"), "subscription_code", R"("TWO")")}))
                 .status == 200);
-    before = g.everything();
-    CHECK(put("TWO", R"({"kind": "single"})").refusal() == "409 single_subscription kind");
-    CHECK(g.everything() == before);
+    CHECK(put("TWO", R"({"kind": "group"})").at("/exposed_lessons") == "2");
+    CHECK(put("TWO", R"({"kind": "single"})").at("/exposed_lessons") == "0");
 }
 
 TEST_CASE("rules are set, changed and removed for the course, a module and a lesson")

@@ -50,7 +50,7 @@ create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, le
     passed_after timestamptz, passed_before timestamptz, seen_at timestamptz, wanted_at timestamptz,
     asked_at timestamptz, asked_until timestamptz, confirmed_at timestamptz, revoked_at timestamptz, revoked_by text,
     revoke_reason text, end_date timestamptz, buyer_ref text, changed_at timestamptz, entitled_by text,
-    has_lapsed boolean not null default false);
+    has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true);
 create table fixture.v_entitlements (slice text, user_id uuid, course_id bigint, lesson_id bigint, since timestamptz,
     until timestamptz, source text, cause text, by_rule boolean not null default false);
 create table fixture.v_reserved_courses (slice text, course_id bigint, since timestamptz, path text, free_lessons bigint[]);
@@ -74,16 +74,15 @@ create table fixture.v_buyer_requests (request_id uuid, user_id uuid, course_id 
 create table fixture.v_foreign_buyers (foreign_id uuid, course_id bigint, subscription_code text, email text,
     ends_at timestamptz, left_alone boolean, found_at timestamptz);
 create table fixture.v_used_up (user_id uuid, course_id bigint, subscription_code text, used_up_at timestamptz,
-    renew boolean);
+    renew boolean, boom_media text);
 create table fixture.v_findings (course_id bigint, kind text, subscription_code text, buyers int, detail text,
     since timestamptz);
 create table fixture.v_waiting_calls (course_id bigint, to_open int, to_close int, to_change int);
-create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_box bytea);
-create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid, lock_code text,
-    left_former boolean);
-create table fixture.v_locks (course_id bigint, boom_media text, purpose text, lesson_id bigint, position int,
-    is_ready boolean, problem text, detail text);
-create table fixture.v_former_buyers (course_id bigint, students int);
+create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_box bytea, boom_media text);
+create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid);
+create table fixture.v_group_moves (course_id bigint, students int, waiting int, is_stopped boolean);
+create table fixture.v_free_video_problems (course_id bigint, lesson_id bigint, boom_media text, position int,
+    problem text, detail text);
 create table fixture.v_free_lessons (course_id bigint, lesson_id bigint);
 create table fixture.v_free_videos (course_id bigint, lesson_id bigint, part int, boom_media text, hash text);
 create table fixture.v_media_versions (course_id bigint, version bigint);

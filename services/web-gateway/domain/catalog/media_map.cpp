@@ -15,15 +15,20 @@ std::string words(const place& p)
     return "lesson " + std::to_string(p.first) + ", part " + std::to_string(p.second);
 }
 
-std::optional<std::string> effective(const media_world& world, const media_part& m)
+std::string describe(const subscription_use& use)
 {
-    return m.subscription_code ? m.subscription_code : world.default_subscription;
-}
-
-bool is_single(const media_world& world, const std::string& code)
-{
-    const auto kind = world.kinds.find(code);
-    return kind != world.kinds.end() && kind->second == "single";
+    if (use.lessons.empty())
+        return "No lesson uses this subscription.";
+    if (use.kind.empty())
+        return "Its type is not known yet, so its videos do not open.";
+    if (use.kind == "single")
+        return "Each student has a separate code for each video.";
+    if (use.exposed_lessons == 0)
+        return "One lesson: its code opens nothing else.";
+    return "At Boomstream the code of a student who passed any one of these " +
+           std::to_string(use.exposed_lessons) +
+           " lessons opens the videos of all of them; only our own player keeps the others closed. "
+           "A subscription of type single prevents that.";
 }
 
 media_row_plan refuse(refusal kind, std::string_view s, std::string message, std::string field)
@@ -74,6 +79,17 @@ std::optional<std::size_t> media_plan::first_refused() const
     return static_cast<std::size_t>(found - rows.begin());
 }
 
+const std::optional<std::string>& subscription_of(const media_world& world, const media_part& m)
+{
+    return m.subscription_code ? m.subscription_code : world.default_subscription;
+}
+
+std::string type_of_subscription(const media_world& world, const std::string& code)
+{
+    const auto found = world.kinds.find(code);
+    return found == world.kinds.end() ? std::string() : found->second;
+}
+
 media_plan plan_media(const media_world& world, const std::vector<media_part>& rows,
     std::optional<std::int64_t> whole_lesson, bool whole_course)
 {
@@ -89,14 +105,11 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
     // request can exchange their videos but never share one.
     std::map<place, media_part> before;
     std::map<place, media_part> after;
-    std::map<std::string, place> where;                    // video -> place
-    std::map<std::string, std::set<std::int64_t>> holders; // single subscription -> lessons
+    std::map<std::string, place> where; // video -> place
     const auto take_in = [&](const media_part& m) {
         const place p{m.lesson_id, m.part};
         after.emplace(p, m);
         where.emplace(m.boom_media, p);
-        if (const auto code = effective(world, m); code && is_single(world, *code))
-            holders[*code].insert(m.lesson_id);
     };
     for (const auto& m : world.existing) {
         before.emplace(place{m.lesson_id, m.part}, m);
@@ -138,15 +151,6 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
                 "boom_media"));
             continue;
         }
-        if (const auto code = effective(world, r); code && is_single(world, *code)) {
-            if (const auto& holding = holders[*code]; !holding.empty() && !holding.contains(r.lesson_id)) {
-                plan.rows.push_back(refuse(refusal::conflict, slug::single_subscription,
-                    "Subscription " + *code + " is marked as single and already holds lesson " +
-                        std::to_string(*holding.begin()) + ".",
-                    "subscription_code"));
-                continue;
-            }
-        }
         take_in(r);
         plan.rows.emplace_back().outcome = stays == before.end() ? media_outcome::added
                                            : stays->second == r  ? media_outcome::unchanged
@@ -161,51 +165,25 @@ std::vector<subscription_use> subscription_uses(const media_world& world)
 {
     std::map<std::string, subscription_use> uses;
     std::map<std::string, std::set<std::int64_t>> lessons;
-    std::set<std::string> unlocked; // subscriptions with a video that has no lock
     for (const auto& [code, kind] : world.kinds)
         uses[code].kind = kind;
     if (world.default_subscription)
         uses[*world.default_subscription].is_default = true;
     for (const auto& m : world.existing) {
-        const auto code = effective(world, m);
+        const auto& code = subscription_of(world, m);
         if (!code)
             continue;
         ++uses[*code].videos;
-        if (!m.lock_code)
-            unlocked.insert(*code);
         lessons[*code].insert(m.lesson_id);
     }
 
     std::vector<subscription_use> out;
     for (auto& [code, use] : uses) {
         use.code = code;
-        if (use.kind.empty())
-            use.kind = "group";
         use.lessons.assign(lessons[code].begin(), lessons[code].end());
-        const auto count = static_cast<int>(use.lessons.size());
-        if (count == 0)
-            use.sentence = "No lesson uses this subscription.";
-        else if (!unlocked.contains(code))
-            use.sentence = "Each of its videos has a lock of its own.";
-        else if (use.kind == "group" && count > 1) {
-            use.exposed_lessons = count;
-            use.sentence =
-                "At Boomstream the code of a student who passed any one of these " + std::to_string(count) +
-                " lessons opens the videos of all of them; only our own player keeps the others closed. A "
-                "lock per lesson needs one subscription per lesson.";
-        }
-        else if (use.kind == "group")
-            use.sentence = "One lesson: its code opens nothing else.";
-        else if (count > 1)
-            use.sentence =
-                "Marked as single, but " + std::to_string(count) +
-                " lessons fall into it: Boomstream opens only the video that was named first. Give each "
-                "lesson its own subscription.";
-        else if (use.videos > 1)
-            use.sentence = "A single subscription opens one video at Boomstream, and the lesson has " +
-                           std::to_string(use.videos) + " parts: use a subscription of type group for it.";
-        else
-            use.sentence = "One lesson, one lock.";
+        if (use.kind != "single" && use.lessons.size() > 1)
+            use.exposed_lessons = static_cast<int>(use.lessons.size());
+        use.sentence = describe(use);
         out.push_back(std::move(use));
     }
     return out;

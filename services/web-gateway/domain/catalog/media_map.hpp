@@ -43,17 +43,21 @@ struct media_plan
 // What a plan is made against.
 struct media_world
 {
-    std::vector<media_part> existing; // of the whole course
-    std::vector<lesson> structure;    // of the whole course
-    std::map<std::string, std::string>
-        kinds; // subscription code -> "group" | "single"; unknown ones are groups
+    std::vector<media_part> existing;         // of the whole course
+    std::vector<lesson> structure;            // of the whole course
+    std::map<std::string, std::string> kinds; // by subscription: "group", "single", or empty
     std::optional<std::string> default_subscription{};
 };
 
+// The subscription that opens a video: its own, else the course's default; nothing if neither is set.
+const std::optional<std::string>& subscription_of(const media_world& world, const media_part& m);
+
+// "group" or "single"; empty if it is unknown.
+std::string type_of_subscription(const media_world& world, const std::string& code);
+
 // Plans to set `rows`; parts that they do not name stay. With `whole_lesson` the rows replace all parts of
 // that lesson, with `whole_course` all parts of the course. It refuses a lesson that is not (or no longer) in
-// the structure, the same part twice, a video that is already attached elsewhere in the course, and a second
-// lesson in a subscription of kind single.
+// the structure, the same part twice, and a video that is already attached elsewhere in the course.
 media_plan plan_media(const media_world& world, const std::vector<media_part>& rows,
     std::optional<std::int64_t> whole_lesson = {}, bool whole_course = false);
 
@@ -61,7 +65,7 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
 struct subscription_use
 {
     std::string code;
-    std::string kind; // group, single
+    std::string kind; // group, single; empty: unknown
     bool is_default = false;
     std::vector<std::int64_t> lessons; // ascending
     int videos = 0;

@@ -11,8 +11,8 @@ namespace coursegate::web_gateway {
 
 inline constexpr std::chrono::seconds play_link_lasts{60};
 
-// Returns the part if the student may watch it: the lesson is open, and the part's own subscription has a
-// confirmed grant. Else nullptr.
+// Returns the part if the student may watch the lesson and has a working code for this video, even while another
+// part still waits for its code. Else nullptr.
 const media_part* watchable_part(const trail& t, int part);
 
 } // namespace coursegate::web_gateway

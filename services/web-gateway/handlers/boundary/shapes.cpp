@@ -58,7 +58,8 @@ nlohmann::json json_of(const governing_rule& r)
 
 nlohmann::json json_of(const subscription_use& u)
 {
-    return {{"subscription_code", u.code}, {"kind", u.kind}, {"is_default", u.is_default},
+    return {{"subscription_code", u.code},
+        {"kind", u.kind.empty() ? nlohmann::json() : nlohmann::json(u.kind)}, {"is_default", u.is_default},
         {"lessons", u.lessons}, {"videos", u.videos}, {"exposed_lessons", u.exposed_lessons},
         {"sentence", u.sentence}};
 }

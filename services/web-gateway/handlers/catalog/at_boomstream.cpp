@@ -55,13 +55,6 @@ bool is_enough(const project_view& project, const media_world& world)
 
 } // namespace
 
-const std::optional<std::string>& subscription_of(const media_world& world, const media_part& m)
-{
-    if (m.left_former)
-        return m.lock_code;
-    return m.subscription_code ? m.subscription_code : world.default_subscription;
-}
-
 std::string_view looked_into::fault(const media_world& world, const media_part& m) const
 {
     const auto& code = subscription_of(world, m);

@@ -13,9 +13,6 @@
 
 namespace coursegate::web_gateway {
 
-// The subscription that opens a video: its own, else the course's default; nothing if neither is set.
-const std::optional<std::string>& subscription_of(const media_world& world, const media_part& m);
-
 // Boomstream's answers about the subscriptions that were looked up.
 struct looked_into
 {

@@ -1,6 +1,7 @@
 #include "handlers/catalog/media_api.hpp"
 
 #include "domain/catalog/media_table.hpp"
+#include "domain/catalog/subscription_change.hpp"
 #include "domain/refused.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/shapes.hpp"
@@ -203,9 +204,7 @@ async::task<http::response> put_subscription_route(gateway& g, call& c)
     const auto course_id = path_id(c.request, "course_id");
     const auto code = checked_subscription_code(c.request.path_parameters.at("code"), "code");
     body_reader body(c.request);
-    const auto kind = body.text("kind");
-    if (kind != "group" && kind != "single")
-        throw invalid("kind", "The kind is one of group, single.");
+    const auto kind = checked_subscription_type(body.text("kind"), "kind");
     c.by.why = body.optional_reason();
     body.finish();
 

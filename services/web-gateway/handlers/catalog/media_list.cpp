@@ -29,6 +29,8 @@ std::string sentence_of_use(const page_words& words, const subscription_use& u)
     const auto lessons = static_cast<std::int64_t>(u.lessons.size());
     if (lessons == 0)
         return words.text(say("No lesson uses it."));
+    if (u.kind.empty())
+        return words.text(say("Its type is not known yet, so its videos do not open."));
     if (u.exposed_lessons > 0)
         return words.plural(
             say("One code opens all its videos at Boomstream: of {n} lesson only our own player "
@@ -36,10 +38,8 @@ std::string sentence_of_use(const page_words& words, const subscription_use& u)
             say("One code opens all its videos at Boomstream: of {n} lessons only our own player keeps those "
                 "closed that are not passed."),
             u.exposed_lessons);
-    if (u.kind == "single" && (lessons > 1 || u.videos > 1))
-        return words.text(say("It opens one video only, and has more: give each lesson a subscription of its "
-                              "own."));
-    return words.text(say("One lesson, one lock."));
+    return words.text(u.kind == "single" ? say("Each student has a separate code for each video.")
+                                         : say("One lesson: its code opens nothing else."));
 }
 
 std::string name_of_part(int part)
@@ -165,7 +165,8 @@ nlohmann::json subscriptions_json(const page_words& words, const media_world& wo
     for (const auto& u : subscription_uses(world)) {
         nlohmann::json one;
         one["code"] = u.code;
-        one["kind"] = words.text(u.kind == "single" ? say("one video per code") : say("one code for all"));
+        const auto known = u.kind == "single" ? say("one video per code") : say("one code for all");
+        one["kind"] = words.text(u.kind.empty() ? say("type unknown") : known);
         one["is_default"] = u.is_default;
         one["lessons"] =
             words.plural(say("{n} lesson"), say("{n} lessons"), static_cast<std::int64_t>(u.lessons.size()));
@@ -256,8 +257,6 @@ input::sentence sentence_of_row(const refused& no)
     input::sentence out;
     if (no.slug() == slug::lesson_not_found)
         out.text = say("The course has no such lesson on Stepik.");
-    else if (no.slug() == slug::single_subscription)
-        out.text = say("This subscription opens one lesson only, and has another one already.");
     else
         out.text = no.field() == "part" ? say("This part of the lesson is given twice.")
                                         : say("This video is given twice.");

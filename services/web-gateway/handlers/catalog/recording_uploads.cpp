@@ -59,9 +59,7 @@ async::task<void> begin_upload(
             say("The course needs a Boomstream key and a default subscription. Add them in the course's "
                 "settings, or upload the file by hand."));
     if (plan_media(v.world, uploaded_part(v.world, *wish, "00000000")).first_refused())
-        throw upload_refused("lesson_id",
-            say("This lesson can't get the video: Stepik does not have the lesson, or the course's subscription "
-                "holds only one lesson."));
+        throw upload_refused("lesson_id", say("The course has no such lesson on Stepik."));
     auto place = co_await g.checks.boomstream.find_file(*v.api_key, wish->file_title);
     if (!place.fault && place.code.empty())
         place = co_await g.checks.boomstream.place_for_file(*v.api_key, wish->file_title);

@@ -1,7 +1,7 @@
 #include "handlers/student/free_lesson.hpp"
 
 #include "handlers/boundary/order_source.hpp"
-#include "storage/catalog/locks.hpp"
+#include "storage/catalog/free_lessons.hpp"
 #include "storage/student/posters.hpp"
 
 #include "coursegate/base/encoding.hpp"

@@ -1,5 +1,6 @@
 #include "handlers/student/pictures.hpp"
 
+#include "domain/student/watching.hpp"
 #include "handlers/boundary/student_state.hpp"
 #include "storage/student/posters.hpp"
 
@@ -33,9 +34,8 @@ bool is_open(const student_view& v, const std::string& poster)
     bool out = false;
     for (const auto& c : v.courses)
         each_lesson(v, c, [&](const seen_lesson& l) {
-            out =
-                out || (l.seen == look::open && std::any_of(l.t.media.begin(), l.t.media.end(),
-                                                    [&](const media_part& m) { return m.poster == poster; }));
+            for (const auto& m : l.t.media)
+                out = out || (m.poster == poster && watchable_part(l.t, m.part) != nullptr);
         });
     return out;
 }

@@ -85,9 +85,8 @@ played play(db::transaction& tx, const gateway& g, const visitor& who, const std
         if (part == nullptr)
             continue;
         out.is_open = true;
-        const auto subscription = courses::subscription_of(here->t, *part).value_or("");
-        const auto codes = codes_at_boomstream(tx, g.keys, who.user_id, {subscription});
-        const auto code = codes.find(subscription);
+        const auto codes = codes_at_boomstream(tx, g.keys, who.user_id, here->t);
+        const auto code = codes.find(part->part);
         if (code == codes.end())
             continue;
         out.url = base::secret(g.addresses.player + "/" + base::percent_encode(part->boom_media) +

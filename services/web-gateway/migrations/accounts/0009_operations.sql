@@ -40,14 +40,6 @@ create view v_faults as
            null::bigint as n, null::bigint as people, null::text as detail, null::jsonb as reasons
     where false;
 
-create view v_own_faults as
-    select 'letters' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
-           max(problem) as detail, null as reasons
-    from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
-    union all
-    select case what when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
-    from backups where problem <> '' or succeeded_at < now() - interval '26 hours';
-
 -- `coursegate-ctl migrate` replaces this view by the sum of the slices' own.
 create view v_today as
     select null::text as slice, null::text as kind, null::bigint[] as courses, null::timestamptz as since,

@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
-        sweep_seconds, connected_at, changed_at, stepik_keys_at, boomstream_key_at))
+        sweep_seconds, connected_at, changed_at, stepik_keys_at, boomstream_key_at, free_subscription))
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include "storage/learning.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/lesson_media_changed.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/json_of.hpp"
@@ -30,26 +30,22 @@ constexpr db::statement insert_media{"catalog.insert_media", R"(
       as new(lesson_id, part, boom_media, subscription_code, title))"};
 
 constexpr db::statement select_kinds{"catalog.subscription_kinds",
-    "select subscription_code, kind from catalog.subscriptions where course_id = $1"};
+    "select subscription_code, coalesce(kind, '') as kind from catalog.subscriptions where course_id = $1"};
 
 constexpr db::statement insert_subscriptions{"catalog.note_subscriptions",
     "insert into catalog.subscriptions (course_id, subscription_code) select $1, unnest($2::text[])"
-    " on conflict do nothing"};
+    " on conflict (course_id, subscription_code) do update set check_at = now() where subscriptions.kind is null"};
 
 constexpr db::statement upsert_subscription{"catalog.upsert_subscription",
     "insert into catalog.subscriptions (course_id, subscription_code, kind) values ($1, $2, $3)"
-    " on conflict (course_id, subscription_code) do update set kind = excluded.kind, set_at = now()"};
+    " on conflict (course_id, subscription_code) do update set kind = excluded.kind, set_at = now(), check_at = now()"};
 
-void tell_media_changed(
-    db::transaction& tx, const actor& by, const course& c, const std::vector<std::int64_t>& lessons)
-{
-    if (lessons.empty())
-        return;
-    events::lesson_media_changed changed;
-    changed.course_id = c.id;
-    changed.lesson_ids = lessons;
-    outbox::add(tx, service_name, changed, cause_of(by));
-}
+constexpr db::statement select_lessons_in_subscription{"catalog.lessons_in_subscription", R"(
+    select lesson_id from catalog.lesson_media join catalog.courses using (course_id)
+    where course_id = $1 and coalesce(subscription_code, default_subscription) = $2
+    union
+    select lesson_id from catalog.free_lessons join catalog.courses using (course_id)
+    where course_id = $1 and free_subscription = $2 order by 1)"};
 
 nlohmann::json audit_view(const std::vector<media_part>& parts)
 {
@@ -61,6 +57,17 @@ nlohmann::json audit_view(const std::vector<media_part>& parts)
 }
 
 } // namespace
+
+void tell_media_changed(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<std::int64_t>& lessons)
+{
+    if (lessons.empty())
+        return;
+    events::lesson_media_changed changed;
+    changed.course_id = course_id;
+    changed.lesson_ids = lessons;
+    outbox::add(tx, service_name, changed, cause_of(by));
+}
 
 void note_subscriptions(db::transaction& tx, std::int64_t course_id, const std::set<std::string>& codes)
 {
@@ -138,7 +145,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     if (whole_lesson)
         target += "/lesson/" + std::to_string(*whole_lesson);
     write_audit(tx, by, "media.change", target, audit_view(plan.to_remove), audit_view(plan.to_write));
-    tell_media_changed(tx, by, c, plan.changed_lessons);
+    tell_media_changed(tx, by, c.id, plan.changed_lessons);
     return plan;
 }
 
@@ -146,25 +153,17 @@ bool put_subscription(
     db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind)
 {
     lock_course(tx, c.id);
-    auto world = read_media_world(tx, c);
+    const auto world = read_media_world(tx, c);
     const auto before = world.kinds.find(code);
     const bool is_new = before == world.kinds.end();
     if (!is_new && before->second == kind)
         return false;
-    const auto old_kind = is_new ? nlohmann::json() : nlohmann::json(before->second);
-
-    world.kinds[code] = kind;
-    const auto uses = subscription_uses(world);
-    const auto use = std::find_if(uses.begin(), uses.end(), [&](const auto& u) { return u.code == code; });
-    if (kind == "single" && use->lessons.size() > 1)
-        throw refused(refusal::conflict, slug::single_subscription,
-            "Subscription " + code + " holds " + std::to_string(use->lessons.size()) +
-                " lessons: a single one can hold one. Give the others their own first.",
-            "kind");
     tx.exec(upsert_subscription, c.id, code, kind);
     write_audit(tx, by, "subscription.set", "course/" + std::to_string(c.id) + "/subscription/" + code,
-        is_new ? nlohmann::json() : nlohmann::json{{"kind", old_kind}}, nlohmann::json{{"kind", kind}});
-    tell_media_changed(tx, by, c, use->lessons);
+        is_new || before->second.empty() ? nlohmann::json() : nlohmann::json{{"kind", before->second}},
+        nlohmann::json{{"kind", kind}});
+    tell_media_changed(tx, by, c.id,
+        db::column<std::int64_t>(tx.exec(select_lessons_in_subscription, c.id, code), "lesson_id"));
     return is_new;
 }
 

@@ -16,7 +16,11 @@
 
 namespace coursegate::web_gateway {
 
-// Stores new subscriptions as groups, which is the careful assumption.
+// Emits lesson_media_changed, unless `lessons` is empty.
+void tell_media_changed(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<std::int64_t>& lessons);
+
+// Stores new subscriptions without a type. read_subscription_types() then asks Boomstream for it.
 void note_subscriptions(db::transaction& tx, std::int64_t course_id, const std::set<std::string>& codes);
 
 // The course with its media, its structure and its subscriptions, as plan_media wants them.
@@ -33,9 +37,8 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
     bool whole_course = false);
 
-// Returns true when the subscription is new. Throws `refused` (single_subscription, naming kind) when a
-// subscription that holds several lessons is to be single. Emits lesson_media_changed for its lessons when
-// the kind changed.
+// Stores the type, and emits lesson_media_changed for its lessons if that is a change. Returns true when the
+// subscription is new.
 bool put_subscription(
     db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind);
 

@@ -11,10 +11,10 @@ namespace {
 
 constexpr db::statement look_up_part{"access.lacks_devices", R"(
     select exists (select from access.v_used_up d join catalog.lesson_media m on m.course_id = d.course_id
-        join catalog.courses c on c.course_id = m.course_id
+        join access.v_grants g on (g.user_id, g.course_id, g.lesson_id, g.subscription_code)
+          = (d.user_id, m.course_id, m.lesson_id, d.subscription_code)
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
-        and d.subscription_code in (coalesce(m.subscription_code, c.default_subscription),
-          (select lock_code from access.v_media v where v.course_id = m.course_id and v.boom_media = m.boom_media))) as lacks)"};
+        and g.state = 'confirmed' and coalesce(d.boom_media = m.boom_media, true)) as lacks)"};
 
 constexpr db::statement select_foreign{"access.foreign_buyers", R"(
     select f.foreign_id, f.email, f.subscription_code, f.ends_at, f.left_alone, u.id as user_id,

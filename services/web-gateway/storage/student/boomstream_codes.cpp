@@ -1,27 +1,43 @@
 #include "storage/student/boomstream_codes.hpp"
 
+#include "domain/student/watching.hpp"
+
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
 
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_codes{"access.codes_at_boomstream",
-    "select subscription_code, buyer_id, hash_box from access.v_buyer_hashes"
-    " where user_id = $1 and subscription_code = any ($2)"};
+constexpr db::statement select_codes{"access.codes_at_boomstream", R"(
+    select distinct on (p.part) p.part, h.buyer_id, h.hash_box
+    from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)
+    join access.v_buyer_hashes h on h.user_id = $1 and h.subscription_code = p.subscription_code
+      and coalesce(h.boom_media = p.boom_media, true)
+    order by p.part, h.boom_media nulls last)"};
 
 } // namespace
 
-std::map<std::string, base::secret> codes_at_boomstream(db::transaction& tx, const base::keyring& keys,
-    const base::uuid& user_id, const std::vector<std::string>& subscriptions)
+std::map<int, base::secret> codes_at_boomstream(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const courses::trail& t)
 {
-    std::map<std::string, base::secret> out;
-    for (const auto& r : tx.exec(select_codes, user_id, subscriptions)) {
+    std::vector<std::int64_t> parts;
+    std::vector<std::string> subscriptions, videos;
+    for (const auto& m : t.media) {
+        if (watchable_part(t, m.part) == nullptr)
+            continue;
+        parts.push_back(m.part);
+        subscriptions.push_back(courses::subscription_of(t, m).value_or(""));
+        videos.push_back(m.boom_media);
+    }
+    if (parts.empty())
+        return {};
+    std::map<int, base::secret> out;
+    for (const auto& r : tx.exec(select_codes, user_id, parts, subscriptions, videos)) {
         const auto buyer = db::get<base::uuid>(r, "buyer_id");
         const auto row = base::to_string(buyer);
         auto code = keys.open({"access.buyers", "hash_box", row}, db::get_bytes(r, "hash_box"));
         if (code.has_value())
-            out.emplace(db::get<std::string>(r, "subscription_code"), std::move(*code));
+            out.emplace(db::get<int>(r, "part"), std::move(*code));
         else
             log::error("a student's code at Boomstream does not open with SECRET_KEY", {{"buyer_id", buyer}});
     }

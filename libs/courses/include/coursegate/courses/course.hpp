@@ -62,10 +62,8 @@ struct media_part
     std::optional<std::string> subscription_code{}; // left out: the course's default subscription
     std::string title;
     // Metadata from Boomstream.
-    std::optional<int> seconds{};           // the duration; empty: not known yet
-    std::string poster{};                   // address of its picture on our site; empty: none
-    std::optional<std::string> lock_code{}; // the subscription that we made for this video alone
-    bool left_former = false; // with a lock: the video is no longer in the author's subscription
+    std::optional<int> seconds{}; // the duration; empty: not known yet
+    std::string poster{};         // address of its picture on our site; empty: none
 
     // Compares only the fields that authors set.
     bool operator==(const media_part& o) const

@@ -23,7 +23,7 @@ struct student_lesson
     // Holds only the first missing step (if its position is known), and only passed_after of the timestamps.
     std::optional<trail_progress> progress{};
     std::optional<trail_decision> decision{}; // manual decisions only
-    // For a confirmed grant only the subscription, the state and the time are filled in.
+    // For a confirmed grant only the subscription, the videos, the state and the time are filled in.
     std::vector<trail_grant> grants;
     std::vector<trail_watching> watching{}; // parts that have been begun
 };
@@ -54,6 +54,7 @@ struct student_facts
 {
     std::optional<std::int64_t> stepik_user_id{};
     bool has_code = false;
+    std::vector<std::int64_t> courses_to_connect{}; // as in trail_student
     // The courses where Stepik lists the student, or where the student has a grant, an entitlement
     // or an end of access; ascending.
     std::vector<student_course> courses;

@@ -22,6 +22,10 @@ struct trail_student
     std::optional<std::int64_t> stepik_user_id{};
     bool has_code = false;
     std::string locale;
+    // The courses without a grade book, if the student has no working Stepik connection; else empty.
+    std::vector<std::int64_t> courses_to_connect{};
+
+    bool must_connect_for(std::int64_t course_id) const;
 };
 
 struct trail_enrolment
@@ -75,6 +79,9 @@ struct trail_grant
     bool has_lapsed = false;     // closed because that entitlement has ended
     std::string lent_by{};       // of a grant that has lapsed: the service whose entitlement had opened it
     bool has_no_devices = false; // open, but plays only on devices that the student has used before
+
+    std::vector<std::string> videos{}; // the lesson's videos that have a working code through this grant
+    bool has_group_code = true;        // its code also opens videos that join the subscription later
 };
 
 // The student's progress in one part of the lesson's video, across all devices.
@@ -148,6 +155,7 @@ enum class stage
     no_code,           // the account has no Boomstream code
     course_paused,
     not_enrolled,      // Stepik does not list this student in the course
+    not_connected,     // progress needs the student's own Stepik token, and there is none
     left_course,       // Stepik listed the student earlier, but no longer does
     teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now
@@ -181,12 +189,19 @@ std::optional<base::time_point> opens_on(const trail& t);
 std::string stepik_link(std::int64_t lesson_id, std::optional<int> position);
 std::string stepik_course_link(std::int64_t course_id);
 
+// The page of the site where a student connects Stepik. It takes `?next=`.
+inline constexpr std::string_view connect_stepik_path = "/connect/stepik";
+
 // The base URL of these links: https://stepik.org, unless Stepik is simulated. Set it once, before any thread
 // starts.
 void set_stepik_site(std::string url);
 const std::string& stepik_site();
 
-// The subscription that opens a part, or nothing.
+// The confirmed grant whose code plays a part; nullptr if there is none. It is the grant in the part's own
+// subscription, or the one in the former subscription while the student is being moved.
+const trail_grant* playing_grant(const trail& t, const media_part& part);
+
+// The subscription of playing_grant(), else the one that the author gave the part, or nothing.
 std::optional<std::string> subscription_of(const trail& t, const media_part& part);
 
 } // namespace coursegate::courses

@@ -1,0 +1,65 @@
+#include "domain/catalog/subscription_change.hpp"
+
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using texts::say;
+
+constexpr auto group_is_unsuitable = say(
+    "This subscription has the type “group”, in which one code opens all videos. Name one of type “single”.");
+constexpr auto subscription_is_shared =
+    say("Free lessons need a separate subscription, which students do not use.");
+
+} // namespace
+
+std::string checked_subscription_type(std::string_view text, const std::string& field)
+{
+    if (text != "group" && text != "single")
+        throw invalid(field, "The kind is one of group, single.");
+    return std::string(text);
+}
+
+subscription_change plan_subscription_change(const media_world& world, const std::string& code,
+    const std::string& kind, const std::optional<std::set<std::string>>& listed)
+{
+    subscription_change out{code, kind, world.existing};
+    std::erase_if(out.videos, [&](const media_part& m) {
+        return m.subscription_code && type_of_subscription(world, *m.subscription_code) == "single";
+    });
+    if (listed) {
+        out.missing = out.videos;
+        std::erase_if(*out.missing, [&](const media_part& m) { return listed->contains(m.boom_media); });
+    }
+    return out;
+}
+
+std::string_view obstacle_to(const subscription_change& change, const course& c, bool is_confirmed)
+{
+    if (change.kind == "group")
+        return group_is_unsuitable;
+    if (change.code == c.free_subscription)
+        return subscription_is_shared;
+    if (change.missing && !change.missing->empty())
+        return say(
+            "The subscription lacks videos of this course. Add them to it at Boomstream, then check again.");
+    if ((change.kind.empty() || !change.missing) && !is_confirmed)
+        return say(
+            "Boomstream does not report this subscription's type or its videos. Check both there, and confirm them.");
+    return {};
+}
+
+std::string_view obstacle_to_free_subscription(const media_world& world, const std::string& code)
+{
+    if (type_of_subscription(world, code) == "group")
+        return group_is_unsuitable;
+    if (code == world.default_subscription ||
+        std::ranges::any_of(world.existing, [&](const media_part& m) { return m.subscription_code == code; }))
+        return subscription_is_shared;
+    return {};
+}
+
+} // namespace coursegate::web_gateway

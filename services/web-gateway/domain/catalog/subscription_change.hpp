@@ -1,0 +1,38 @@
+// The rules for changing a course to a subscription of type single, and for the subscription of free lessons.
+#pragma once
+
+#include "domain/catalog/media_map.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+// Returns "group" or "single". Throws `refused`, naming `field`.
+std::string checked_subscription_type(std::string_view text, const std::string& field);
+
+struct subscription_change
+{
+    std::string code;
+    std::string kind;                 // "group", "single"; empty: unknown
+    std::vector<media_part> videos{}; // all that do not name a subscription of type single already
+    // Those of `videos` that the subscription lacks; nullopt if Boomstream's list is unreadable.
+    std::optional<std::vector<media_part>> missing{};
+};
+
+// `listed` holds the codes of the videos that Boomstream has in the subscription.
+subscription_change plan_subscription_change(const media_world& world, const std::string& code,
+    const std::string& kind, const std::optional<std::set<std::string>>& listed);
+
+// Why the change must not be made, as a text of the catalogue; empty if it may. With `is_confirmed` the author
+// vouches for the type and the videos where Boomstream does not report them.
+std::string_view obstacle_to(const subscription_change& change, const course& c, bool is_confirmed);
+
+// Why visitors must not get codes in this subscription, as a text of the catalogue; empty if nothing is known
+// against it.
+std::string_view obstacle_to_free_subscription(const media_world& world, const std::string& code);
+
+} // namespace coursegate::web_gateway

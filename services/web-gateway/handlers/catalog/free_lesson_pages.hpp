@@ -1,0 +1,16 @@
+// Free lessons: the author's page and the API.
+#pragma once
+
+#include "handlers/boundary/boundary.hpp"
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET, POST /admin/courses/{course_id}/free-lessons
+async::task<http::response> free_lessons_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> free_lessons_form(gateway& g, http::request& request, const visitor& who);
+// GET, PUT /v1/courses/{course_id}/free-lessons
+async::task<http::response> free_lessons_route(gateway& g, call& c);
+async::task<http::response> put_free_lessons_route(gateway& g, call& c);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,284 @@
+#include "handlers/catalog/subscription_pages.hpp"
+
+#include "handlers/boundary/shapes.hpp"
+#include "handlers/boundary/staff.hpp"
+#include "handlers/catalog/course_checks.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/media_view.hpp"
+#include "storage/catalog/media.hpp"
+
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct change_request
+{
+    std::int64_t course_id = 0;
+    std::string code;
+    bool is_confirmed = false;
+    subscription_view reported{}; // by Boomstream
+};
+
+refused unsuitable_subscription(std::string_view text)
+{
+    return invalid("subscription_code", input::sentence{std::string(text), {}});
+}
+
+std::string path_of_subscription(std::int64_t course_id)
+{
+    return path_of_course(course_id) + "/subscription";
+}
+
+// "Loops (HOP3CJoH)"
+std::string video_label(const media_world& world, const media_part& m)
+{
+    const auto found = std::ranges::find(world.structure, m.lesson_id, &lesson::id);
+    return found == world.structure.end() ? m.boom_media : found->name() + " (" + m.boom_media + ")";
+}
+
+subscription_change plan_change(
+    const media_world& world, const std::string& code, const subscription_view& reported)
+{
+    std::optional<std::set<std::string>> listed;
+    if (reported.videos) {
+        listed.emplace();
+        for (const auto& video : *reported.videos)
+            listed->insert(video.code);
+    }
+    return plan_subscription_change(world, code, reported.kind, listed);
+}
+
+// Sets `asked.reported`. Throws `refused` if Boomstream can't be asked or has no such subscription.
+async::task<media_view> look_up_subscription(gateway& g, change_request& asked)
+{
+    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, asked.course_id); };
+    auto v = co_await g.db.snapshot(body);
+    if (!v.api_key)
+        throw unsuitable_subscription(say("The key of Boomstream is missing"));
+    asked.reported = co_await g.checks.boomstream.look(*v.api_key, asked.code);
+    if (asked.reported.fault && asked.reported.fault != course_fault::boomstream_unclear)
+        throw unsuitable_subscription(sentence_of(*asked.reported.fault));
+    co_return v;
+}
+
+// Plans again under the course's lock, because a video may have been attached since Boomstream was asked.
+void change_subscription(db::transaction& tx, const gateway& g, const actor& by, const change_request& asked)
+{
+    lock_course(tx, asked.course_id);
+    auto c = course_named(tx, asked.course_id, "course_id");
+    const auto change = plan_change(read_media_world(tx, c), asked.code, asked.reported);
+    if (const auto obstacle = obstacle_to(change, c, asked.is_confirmed); !obstacle.empty())
+        throw unsuitable_subscription(obstacle);
+    // A default that the environment gives would come back at the next start.
+    const auto& given = g.environment_course;
+    if (!given || given->id != c.id || !given->default_subscription) {
+        course_settings changed;
+        changed.id = c.id;
+        changed.default_subscription = std::optional(asked.code);
+        c = put_course(tx, g.keys, by, changed, c.source).course;
+    }
+    apply_subscription_change(tx, by, c, change);
+}
+
+nlohmann::json change_preview(const page_words& words, const media_view& v, const change_request& asked)
+{
+    const auto change = plan_change(v.world, asked.code, asked.reported);
+    const auto obstacle = obstacle_to(change, v.course, false);
+    nlohmann::json out;
+    out["obstacle"] = obstacle.empty() ? std::string() : words.text(obstacle);
+    out["is_possible"] = obstacle_to(change, v.course, true).empty();
+    out["missing"] = nlohmann::json::array();
+    if (change.missing && change.kind != "group")
+        for (const auto& m : *change.missing)
+            out["missing"].push_back(video_label(v.world, m));
+    out["has_missing"] = !out["missing"].empty();
+    return out;
+}
+
+async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& who, std::int64_t course_id)
+{
+    course c;
+    media_world world;
+    auto body = [&](db::transaction& tx) {
+        c = course_named(tx, course_id, "course");
+        world = read_media_world(tx, c);
+        return subscription_status_of(tx, course_id);
+    };
+    const auto status = co_await g.db.snapshot(body);
+    const page_words words(g.pages, who);
+    auto data = course_head(c, "subscription", who);
+    data["sentence"] = subscription_summary(words, status);
+    data["lacks_key"] = !c.has_boomstream_key;
+    data["is_exposed"] = status.exposed_videos > 0;
+    data["move_stopped"] = status.move_stopped;
+    data["offers_change"] = status.exposed_videos > 0 || status.unassigned_videos > 0;
+    data["default_subscription"] = c.default_subscription.value_or("");
+    data["subscription_code"] = "";
+    data["unknown_types"] = nlohmann::json::array();
+    for (const auto& code : status.unknown_types)
+        data["unknown_types"].push_back({{"code", code}});
+    for (const auto& use : subscription_uses(world))
+        if (!use.kind.empty() && (use.videos > 0 || use.is_default || use.code == c.free_subscription))
+            data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
+    if (status.former_buyers > 0)
+        data["former"] = words.plural(say("The code of {n} student still opens the whole subscription."),
+            say("The codes of {n} students still open the whole subscription."), status.former_buyers);
+    co_return data;
+}
+
+} // namespace
+
+std::string subscription_summary(const page_words& words, const subscription_status& status)
+{
+    if (!status.unknown_types.empty())
+        return words.text(say("Subscription: the type is unknown"));
+    if (status.unassigned_videos > 0)
+        return words.text(say("Subscription: some videos have none"));
+    if (status.exposed_videos > 0)
+        return words.plural(say("Subscription: one code opens {n} video"),
+            say("Subscription: one code opens {n} videos"), status.exposed_videos);
+    if (status.move_stopped)
+        return words.text(say("Subscription: moving the students has stopped"));
+    return words.text(say("Subscription: a new code opens no other lesson"));
+}
+
+async::task<std::vector<std::string>> videos_missing_from(
+    gateway& g, const page_words& words, const course_keys_to_try& keys)
+{
+    auto body = [&](db::transaction& tx) {
+        return read_media_world(tx, course_named(tx, keys.stepik.course_id, "course"));
+    };
+    auto world = co_await g.db.snapshot(body);
+    std::erase_if(world.existing, [](const media_part& m) { return m.subscription_code.has_value(); });
+    std::vector<std::string> out;
+    if (world.existing.empty() || !keys.boomstream_api_key || !keys.subscription ||
+        keys.subscription == world.default_subscription)
+        co_return out;
+    const auto reported = co_await g.checks.boomstream.look(*keys.boomstream_api_key, *keys.subscription);
+    if (const auto change = plan_change(world, *keys.subscription, reported); change.missing)
+        for (const auto& m : *change.missing)
+            out.push_back(words.text(
+                say("The new subscription lacks this video: {video}"), {{"video", video_label(world, m)}}));
+    co_return out;
+}
+
+async::task<http::response> subscription_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    must_see(who, id);
+    query_reader(request).finish();
+    auto data = co_await subscription_page_data(g, who, id);
+    co_return show_admin(g, who, "/admin/courses", "course_subscription", std::move(data));
+}
+
+// Boomstream is only read. The change is one transaction: a crash before COMMIT changes nothing, and after it the
+// outbox has the events. Sending the form again changes nothing more.
+async::task<http::response> subscription_form(gateway& g, http::request& request, const visitor& who)
+{
+    change_request asked;
+    asked.course_id = path_id(request, "course_id");
+    must_change(who, asked.course_id);
+    auto f = sent_form(request);
+    const auto typed = f.text("subscription_code");
+    const bool saves = f.text_or("step", "") == "change";
+    asked.is_confirmed = f.text_or("confirmed", "") == "on";
+    f.finish();
+    const auto by = who.acting(request);
+    auto data = co_await subscription_page_data(g, who, asked.course_id);
+    auto save = [&](db::transaction& tx) { change_subscription(tx, g, by, asked); };
+    auto work = [&]() -> async::task<void> {
+        asked.code = checked_subscription_code(typed, "subscription_code");
+        const auto v = co_await look_up_subscription(g, asked);
+        data["preview"] = change_preview(page_words(g.pages, who), v, asked);
+        if (saves)
+            co_await g.db.transact(save);
+    };
+    const auto wrong = co_await fault_in(g.pages, who, work());
+    if (saves && wrong.empty())
+        co_return http::response::redirect(path_of_subscription(asked.course_id));
+    data["subscription_code"] = typed;
+    data["offers_change"] = true;
+    data["wrong"] = wrong;
+    const bool is_preview = !saves && !asked.code.empty(); // it succeeds whatever Boomstream says
+    co_return show_admin(
+        g, who, "/admin/courses", "course_subscription", std::move(data), is_preview ? 200 : 422);
+}
+
+// One transaction: a crash before COMMIT changes nothing. Sending the form again changes nothing more.
+async::task<http::response> subscription_type_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    must_change(who, id);
+    auto f = sent_form(request);
+    const auto code = checked_subscription_code(f.text("code"), "code");
+    const auto kind = checked_subscription_type(f.text("kind"), "kind");
+    f.finish();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
+        put_subscription(tx, by, course_named(tx, id, "course"), code, kind);
+    };
+    co_await g.db.transact(body);
+    co_return http::response::redirect(path_of_subscription(id));
+}
+
+// boomstream-grant resumes a stopped move on course_connected, which a sweep request emits. A crash before COMMIT
+// changes nothing.
+async::task<http::response> retry_move_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    must_change(who, id);
+    sent_form(request).finish();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) { request_sweep(tx, by, id); };
+    co_await g.db.transact(body);
+    co_return http::response::redirect(path_of_subscription(id));
+}
+
+async::task<http::response> subscription_route(gateway& g, call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    query_reader(c.request).finish();
+    auto body = [&](db::transaction& tx) {
+        course_named(tx, id, "course_id");
+        const auto s = subscription_status_of(tx, id);
+        return nlohmann::json{{"unknown_types", s.unknown_types}, {"unassigned_videos", s.unassigned_videos},
+            {"exposed_videos", s.exposed_videos}, {"former_buyers", s.former_buyers},
+            {"move_stopped", s.move_stopped}};
+    };
+    const auto out = co_await g.db.snapshot(body);
+    co_return http::response::json(200, out);
+}
+
+async::task<http::response> change_subscription_route(gateway& g, call& c)
+{
+    change_request asked;
+    asked.course_id = path_id(c.request, "course_id");
+    body_reader body(c.request);
+    asked.code = checked_subscription_code(body.text("subscription_code"), "subscription_code");
+    asked.is_confirmed = body.optional_flag("confirmed").value_or(false);
+    const bool dry_run = body.optional_flag("dry_run").value_or(false);
+    c.by.why = body.optional_reason();
+    body.finish();
+    const auto v = co_await look_up_subscription(g, asked);
+    const auto change = plan_change(v.world, asked.code, asked.reported);
+    nlohmann::json out;
+    out["kind"] = change.kind.empty() ? nlohmann::json() : nlohmann::json(change.kind);
+    out["missing_videos"] = change.missing ? nlohmann::json::array() : nlohmann::json();
+    for (const auto& m : change.missing.value_or(std::vector<media_part>()))
+        out["missing_videos"].push_back(json_of(m));
+    auto work = [&](db::transaction& tx) {
+        if (!dry_run)
+            change_subscription(tx, g, c.by, asked);
+        return json_response(200, out);
+    };
+    co_return co_await write(g, c, work);
+}
+
+} // namespace coursegate::web_gateway

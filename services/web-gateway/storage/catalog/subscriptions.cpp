@@ -1,0 +1,72 @@
+#include "storage/catalog/subscriptions.hpp"
+
+#include "storage/audit_log.hpp"
+#include "storage/catalog/media.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    subscription_status, (), (unknown_types, unassigned_videos, exposed_videos, former_buyers, move_stopped))
+
+namespace {
+
+constexpr db::statement select_subscription_status{"catalog.subscription_status", R"(
+    select array(select subscription_code from catalog.used_subscriptions where course_id = $1 and kind is null
+        order by 1) as unknown_types,
+      (select count(*)::int from catalog.lesson_media where course_id = $1
+        and coalesce(subscription_code, c.default_subscription) is null) as unassigned_videos,
+      (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
+        and lessons > 1) as exposed_videos,
+      coalesce(m.students, 0) as former_buyers, coalesce(m.is_stopped, false) as move_stopped
+    from catalog.courses c left join access.v_group_moves m using (course_id) where c.course_id = $1)"};
+
+constexpr db::statement assign_videos{"catalog.assign_videos", R"(
+    with changed as (
+      update catalog.lesson_media set subscription_code = $3::text, set_at = now()
+      where course_id = $1 and boom_media = any ($2::text[]) and subscription_code is distinct from $3::text
+      returning lesson_id)
+    select distinct lesson_id from changed order by 1)"};
+
+// The course's row is locked first, as by all other writers of its subscriptions.
+constexpr db::statement take_type_check{"catalog.take_type_check", R"(
+    update catalog.subscriptions set check_at = now() + case when kind is not null then interval '1 hour'
+        else least(greatest(now() - set_at, interval '2 seconds'), interval '5 minutes') end
+    where course_id = (select c.course_id from catalog.subscriptions s join catalog.courses c using (course_id)
+      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_box is not null
+      order by s.set_at desc limit 1 for no key update of c skip locked)
+    returning course_id)"};
+
+} // namespace
+
+subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id)
+{
+    return db::read<subscription_status>(tx.exec(select_subscription_status, course_id)[0]);
+}
+
+void apply_subscription_change(
+    db::transaction& tx, const actor& by, const course& c, const subscription_change& change)
+{
+    put_subscription(tx, by, c, change.code, "single");
+    std::vector<std::string> videos;
+    videos.reserve(change.videos.size());
+    for (const auto& m : change.videos)
+        videos.push_back(m.boom_media);
+    const auto named = change.code == c.default_subscription ? std::nullopt : std::optional(change.code);
+    const auto lessons = db::column<std::int64_t>(tx.exec(assign_videos, c.id, videos, named), "lesson_id");
+    if (lessons.empty())
+        return;
+    write_audit(tx, by, "course.subscription", "course/" + std::to_string(c.id), nullptr,
+        {{"subscription_code", change.code}, {"lessons", lessons}});
+    tell_media_changed(tx, by, c.id, lessons);
+}
+
+std::optional<std::int64_t> take_course_for_type_check(db::transaction& tx)
+{
+    return db::get_first<std::int64_t>(tx.exec(take_type_check), "course_id");
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,42 @@
+// A course's subscriptions at Boomstream: their types, and the change from a group to a code for each video.
+#pragma once
+
+#include "domain/catalog/subscription_change.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct subscription_status
+{
+    std::vector<std::string> unknown_types{}; // codes of the subscriptions in use whose type is unknown
+    int unassigned_videos = 0;                // videos without any subscription
+    int exposed_videos = 0; // the most videos of several lessons that a new student's code would open
+    int former_buyers = 0;  // students whose old code still opens a whole group
+    bool move_stopped = false;
+
+    bool needs_author() const
+    {
+        return !unknown_types.empty() || unassigned_videos > 0 || exposed_videos > 0 || move_stopped;
+    }
+};
+
+// The course must exist.
+subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id);
+
+// Puts the videos of `change` into its subscription, which is stored as single. They name it themselves unless it
+// is the default of `c`. Stores the audit rows and the events in the caller's transaction.
+void apply_subscription_change(
+    db::transaction& tx, const actor& by, const course& c, const subscription_change& change);
+
+// A course whose types are due to be read from Boomstream; nullopt if there is none. Schedules the next reading:
+// in an hour, or for an unknown type after a delay that doubles from 2 seconds to 5 minutes.
+std::optional<std::int64_t> take_course_for_type_check(db::transaction& tx);
+
+} // namespace coursegate::web_gateway

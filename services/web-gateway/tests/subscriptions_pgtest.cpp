@@ -1,0 +1,307 @@
+// The types of subscriptions, the change from a group to a code for each video, and free lessons.
+#include "classroom.hpp"
+
+#include "handlers/catalog/course_checks.hpp"
+#include "handlers/catalog/subscription_types.hpp"
+
+#include <nlohmann/json.hpp>
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+// All four videos of the course are in one group. The author's site asks a scripted Boomstream.
+struct grouped_course : classroom
+{
+    std::map<std::string, std::string> types{{"GROUP", "group"}, {"SINGLE", "single"}, {"SILENT", ""}};
+    std::vector<std::string> videos{"AAAAAAAA", "BBBBBBBB", "CCCCCCCC", "DDDDDDDD"}; // of each subscription
+    bool is_down = false;
+    http::server boomstream{g.executor(), http::server_settings(), boomstream_routes()};
+    std::string url = start_boomstream();
+    http::client web{g.executor()};
+    course_checks checks{web, url, url};
+    second_gateway front{g, played{nullptr, {}, &checks}};
+    browser author{g, front.port()};
+
+    grouped_course()
+    {
+        member("boris@example.net", "222222222", R"({"role": "author", "course_id": 5})");
+        REQUIRE(author.sign_in("boris@example.net", "222222222").status == 303);
+        g.sql(
+            "update catalog.lesson_media set subscription_code = 'GROUP';"
+            "insert into catalog.subscriptions (course_id, subscription_code, kind) values (5, 'GROUP', 'group')");
+        grant(501, "confirmed", "now()");
+    }
+    ~grouped_course()
+    {
+        g.run([this]() -> async::task<void> { co_await boomstream.stop(); });
+    }
+
+    std::vector<http::route> boomstream_routes()
+    {
+        return {{"POST", "/api/ppv/{method}",
+            [this](http::request&) -> async::task<http::response> { co_return lists(); }}};
+    }
+    http::response lists() const
+    {
+        nlohmann::json out;
+        for (const auto& [code, type] : types)
+            out["Items"].push_back({{"Code", code}, {"Type", type}});
+        for (const auto& code : videos)
+            out["Medias"].push_back({{"Code", code}});
+        return http::response::json(is_down ? 502 : 200, out);
+    }
+    std::string start_boomstream()
+    {
+        g.run([this]() -> async::task<void> { co_await boomstream.start(); });
+        return "http://127.0.0.1:" + std::to_string(boomstream.port());
+    }
+
+    void read_types()
+    {
+        g.run([this] { return read_subscription_types(front.wiring()); });
+    }
+    std::string stored_type(const std::string& code)
+    {
+        return g.one("select kind from catalog.v_subscriptions where subscription_code = '" + code + "'");
+    }
+    seen_page send(const std::string& page, fields typed = {})
+    {
+        typed.emplace_back("csrf", author.csrf());
+        return author.post("/admin/courses/5/" + page, typed);
+    }
+    seen_page change_to(const std::string& code)
+    {
+        return send("subscription", {{"subscription_code", code}, {"step", "change"}});
+    }
+};
+
+} // namespace
+
+TEST_CASE("the type of a subscription is read from Boomstream, also after a failure, and corrects the author")
+{
+    grouped_course c;
+    c.g.sql("update catalog.lesson_media set subscription_code = null");
+    REQUIRE(c.g.call("PUT", "/v1/courses/5", R"({"default_subscription": "SINGLE"})").status == 200);
+    c.is_down = true;
+    c.read_types();
+    CHECK(c.stored_type("SINGLE") == "(none)");
+
+    c.is_down = false;
+    c.g.sql("update catalog.subscriptions set check_at = check_at - interval '5 minutes'");
+    const auto told = c.g.events("lesson_media_changed");
+    c.read_types();
+    CHECK(c.stored_type("SINGLE") == "single");
+    CHECK(c.g.events("lesson_media_changed") == told + 1);
+    CHECK(c.g.call("GET", "/v1/courses/5/subscription").at("/exposed_videos") == "0");
+
+    REQUIRE(c.g.call("PUT", "/v1/courses/5/subscriptions/SINGLE", R"({"kind": "group"})").status == 200);
+    c.read_types();
+    CHECK(c.stored_type("SINGLE") == "single");
+}
+
+TEST_CASE("the author is asked for a type that Boomstream does not report")
+{
+    grouped_course c;
+    REQUIRE(c.g.call("PUT", "/v1/courses/5", R"({"default_subscription": "SILENT"})").status == 200);
+    c.read_types();
+    CHECK(c.author.get("/admin/courses/5").says("Choose the type"));
+    CHECK(c.author.get("/admin/courses/5/subscription").says("has not reported the type of SILENT"));
+    c.g.sql("update catalog.subscriptions set set_at = now() - interval '2 minutes'");
+    CHECK(c.g.call("GET", "/v1/trouble").at("/trouble/0/kind") == "subscription_type");
+
+    CHECK(c.send("subscription/type", {{"code", "SILENT"}, {"kind", "single"}}).status == 303);
+    c.read_types();
+    CHECK(c.stored_type("SILENT") == "single");
+    CHECK(c.g.call("GET", "/v1/trouble").size("/trouble") == 0);
+    CHECK(c.author.get("/admin/courses/5/subscription").says("<legend>SILENT</legend>")); // to correct it
+}
+
+TEST_CASE("a course changes only to a single subscription that has all its videos")
+{
+    grouped_course c;
+    const std::string red = "Subscription: one code opens 4 videos";
+    CHECK(c.author.get("/admin/courses/5").says("class=\"exposed\""));
+    CHECK(c.author.get("/admin").says(red));
+    c.send("first-steps");
+    CHECK(c.author.get("/admin/courses/5").says(red));
+
+    const auto told = c.g.events("lesson_media_changed");
+    CHECK(c.send("subscription", {{"subscription_code", "SINGLE"}}).says("Change to SINGLE"));
+    CHECK(c.change_to("GROUP").status == 422);
+    CHECK(c.change_to("SILENT").says("name=\"confirmed\""));
+    c.videos.pop_back();
+    const auto preview = c.send("subscription", {{"subscription_code", "SINGLE"}});
+    CHECK(preview.says("Tasks (DDDDDDDD)"));
+    CHECK_FALSE(preview.says("AAAAAAAA"));
+    CHECK_FALSE(preview.says("Change to SINGLE"));
+    CHECK(c.change_to("SINGLE").status == 422);
+    CHECK(c.g.events("lesson_media_changed") == told);
+
+    c.videos.emplace_back("DDDDDDDD");
+    for (int times = 0; times < 2; ++times)
+        CHECK(c.change_to("SINGLE").status == 303);
+    CHECK(c.g.events("lesson_media_changed") == told + 1);
+    CHECK(c.g.one("select default_subscription from catalog.courses") == "SINGLE");
+    CHECK_FALSE(c.author.get("/admin/courses/5").says(red));
+
+    c.g.sql("insert into fixture.v_group_moves values (5, 3, 3, true)");
+    CHECK(c.author.get("/admin/courses/5/subscription").says("nobody else is moved"));
+    const auto connected = c.g.events("course_connected");
+    CHECK(c.send("subscription/retry").status == 303);
+    CHECK(c.g.events("course_connected") == connected + 1);
+}
+
+TEST_CASE("the API changes the subscription once under its Idempotency-Key")
+{
+    grouped_course c;
+    browser tool(c.g, c.front.port());
+    const auto put = [&] {
+        return tool.send("PUT", "/v1/courses/5/subscription", R"({"subscription_code": "SINGLE"})",
+            {{"Authorization", std::string("Bearer ") + token}, {"Idempotency-Key", "change"}});
+    };
+    CHECK(put().status == 200);
+    CHECK(c.stored_type("SINGLE") == "single");
+    const auto before = c.g.everything();
+    CHECK(put().header("Idempotent-Replayed") == "true");
+    CHECK(c.g.everything() == before);
+}
+
+TEST_CASE("a change of subscription leaves the default that the environment gives")
+{
+    grouped_course c;
+    auto& given = c.front.wiring().environment_course.emplace();
+    given.id = 5;
+    given.default_subscription = std::optional<std::string>("GROUP");
+    c.g.sql("update catalog.courses set default_subscription = 'GROUP'");
+    CHECK(c.change_to("SINGLE").status == 303);
+    CHECK(c.g.one("select default_subscription from catalog.courses") == "GROUP");
+    CHECK(c.g.count("catalog.lesson_media where subscription_code = 'SINGLE'") == 4);
+}
+
+TEST_CASE("a student watches in the group until each video has its own code")
+{
+    grouped_course c;
+    c.sign_in();
+    REQUIRE(c.change_to("SINGLE").status == 303);
+    c.g.sql(
+        "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 501, 2, 'EEEEEEEE');"
+        "update fixture.v_grants set videos = '{AAAAAAAA,EEEEEEEE}' where lesson_id = 501;"
+        "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, has_group_code)"
+        " values (gen_random_uuid(), '" +
+        c.anna + "', 5, 501, 'SINGLE', 'wanted', false)");
+    c.know_code("555666777", "SINGLE", "AAAAAAAA");
+    c.know_code("555666888", "SINGLE", "EEEEEEEE");
+    c.know_code("555666999", "SINGLE", "BBBBBBBB");
+    CHECK(c.b.get("/lessons/501?course=5").says("652</strong>"));
+
+    c.g.sql(
+        "update fixture.v_grants set state = 'confirmed', confirmed_at = now(), videos = '{AAAAAAAA,EEEEEEEE}'"
+        " where subscription_code = 'SINGLE'");
+    const auto page = c.b.get("/lessons/501?course=5");
+    CHECK(page.says("888</strong>"));
+    CHECK(page.text.find("777</strong>") < page.text.find("888</strong>"));
+    CHECK_FALSE(page.says("999</strong>"));
+
+    c.g.sql("insert into fixture.v_used_up values ('" + c.anna + "', 5, 'SINGLE', now(), false, 'BBBBBBBB')");
+    CHECK_FALSE(has(about(c.dashboard(), 501), "device"));
+    c.g.sql("update fixture.v_used_up set boom_media = 'EEEEEEEE'");
+    CHECK(has(about(c.dashboard(), 501), "device"));
+}
+
+TEST_CASE("a video that is added to an open lesson waits for its code, and the others keep playing")
+{
+    grouped_course c;
+    c.sign_in();
+    REQUIRE(c.change_to("SINGLE").status == 303);
+    c.g.sql(
+        "update fixture.v_grants set subscription_code = 'SINGLE', videos = '{AAAAAAAA}', has_group_code = false"
+        " where lesson_id = 501;"
+        "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 501, 2, 'EEEEEEEE')");
+    c.know_code("555666777", "SINGLE", "AAAAAAAA");
+    const auto page = c.b.get("/lessons/501?course=5");
+    CHECK(page.says("777</strong>"));
+    CHECK_FALSE(page.says("id=\"part-2\""));
+    CHECK(page.says("player closed"));
+    for (const auto* part : {"1", "2"})
+        c.b.post("/lessons/501/watch", {{"csrf", c.b.csrf()}, {"course", "5"}, {"part", part}});
+    CHECK(c.g.one("select array_agg(part) from accounts.play_links") == "{1}");
+}
+
+TEST_CASE("visitors get codes only in a separate subscription of type single")
+{
+    grouped_course c;
+    const auto name = [&](const char* code) {
+        return c.send("free-lessons", {{"lesson-504", "on"}, {"subscription_code", code}}).status;
+    };
+    const auto page = [&] { return c.author.get("/admin/courses/5/free-lessons"); };
+    CHECK(name("") == 303);
+    CHECK(page().says("Free lessons need a separate subscription"));
+    REQUIRE(c.change_to("SINGLE").status == 303);
+    CHECK(name("GROUP") == 422);
+    CHECK(name("SINGLE") == 422);
+
+    CHECK(name("VISIT") == 303);
+    CHECK(c.g.count("catalog.v_free_lesson_wishes") == 0);
+    c.types["VISIT"] = "group";
+    c.read_types();
+    CHECK(page().says("one code opens all videos"));
+    CHECK(c.g.count("catalog.v_free_lesson_wishes") == 0);
+
+    c.types["VISIT"] = "single";
+    c.g.sql("update catalog.subscriptions set check_at = now()");
+    c.read_types();
+    CHECK(c.g.one("select subscription_code from catalog.v_free_lesson_wishes") == "VISIT");
+    CHECK(c.change_to("VISIT").status == 422);
+    c.g.sql("insert into fixture.v_free_video_problems values (5, 504, 'DDDDDDDD', 1, 'device_ban', '')");
+    CHECK(page().says("bans simultaneous devices"));
+    CHECK(c.g.call("GET", "/v1/courses/5/free-lessons").at("/problems/0/problem") == "device_ban");
+}
+
+TEST_CASE("opening a bought lesson that waits in line asks once for it to go first")
+{
+    classroom c;
+    c.sign_in();
+    c.g.sql(
+        "insert into fixture.v_entitlements (slice, user_id, course_id, since, source, cause) values ('billing', '" +
+        c.anna + "', 5, now() - interval '1 minute', 'order 1', '')");
+    c.grant(504, "wanted");
+    c.b.get("/lessons/501?course=5");
+    CHECK(c.g.events("devices_requested") == 0);
+    for (int times = 0; times < 2; ++times)
+        CHECK(c.b.get("/lessons/504?course=5").says("Your videos open one after another"));
+    CHECK(c.g.events("devices_requested") == 1);
+    CHECK(c.g.last_event("devices_requested").at("/data/lesson_id") == "504");
+}
+
+TEST_CASE("a lesson plays for strangers only while it is ticked and has its visitors")
+{
+    grouped_course c;
+    browser stranger(c.g);
+    CHECK(c.send("free-lessons", {{"lesson-504", "on"}, {"subscription_code", "SINGLE"}}).status == 303);
+    c.read_types();
+    CHECK(c.author.get("/admin/courses/5/free-lessons").says("It is being prepared"));
+    CHECK(stranger.get("/free/5/504").status == 404);
+
+    c.g.sql(R"(
+    insert into fixture.v_free_lessons values (5, 504);
+    insert into fixture.v_free_videos values (5, 504, 1, 'DDDDDDDD', '987654321');
+    insert into fixture.v_posters values (gen_random_uuid(), 5, 'DDDDDDDD', 'jpeg');
+    insert into fixture.v_media select 5, boom_media, 60, poster_id from fixture.v_posters)");
+    const auto page = stranger.get("/free/5/504");
+    CHECK(page.status == 200);
+    CHECK(page.says("987654321"));
+    CHECK(stranger.get("/free/5/504/poster").text == "jpeg");
+    for (const auto* other : {"/free/5/501", "/free/6/504", "/free/x/504", "/free/5/501/poster"})
+        CHECK(stranger.get(other).status == 404);
+    c.sign_in();
+    CHECK(c.b.get("/lessons/504?course=5").says("This lesson is free"));
+
+    CHECK(c.g.call("PUT", "/v1/courses/5/free-lessons", R"({"lessons": [{"lesson_id": 9}]})").status == 404);
+    CHECK(stranger.get("/free/5/504").status == 200);
+    CHECK(c.g.call("PUT", "/v1/courses/5/free-lessons", R"({"lessons": []})").status == 200);
+    CHECK(stranger.get("/free/5/504").status == 404); // before boomstream-grant has heard of it
+    CHECK(stranger.get("/free/5/504/poster").status == 404);
+}
