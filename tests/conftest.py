@@ -18,6 +18,7 @@ import pytest
 
 pytest.register_assert_rewrite("support")  # before the first import from it
 
+from support import telegram_contract
 from support.spare_queues import spare_queue_folder
 from support.world import World, remove_queues
 
@@ -41,20 +42,39 @@ SLOWEST_GROUPS = (
 def pytest_addoption(parser):
     parser.addoption("--long", metavar="PART", help="run only the long tests of this part, or of all parts with 'all'")
     parser.addoption("--only", metavar="WORD", default="", help="run only the tests with WORD in their path or name")
+    parser.addoption("--all-telegram-methods", action="store_true", help="fail if a method in the code is never called")
     parser.addoption("--docs", action="store_true", help="write the pictures in docs/pictures again")
     parser.addoption("--write-conversations", action="store_true", help="write integration/conversations again")
 
 
 def pytest_configure(config):
-    # The workers inherit the folder. Long tests get none, because some of them stop or reconfigure the broker.
+    # The workers inherit the folders. Long tests get none: they stop or reconfigure the broker, or measure speed.
     if not hasattr(config, "workerinput") and not config.getoption("long"):
         stack = contextlib.ExitStack()
         stack.enter_context(spare_queue_folder(remove_queues))
+        stack.enter_context(telegram_contract.recording())
         config.add_cleanup(stack.close)
 
 
+def pytest_sessionfinish(session):
+    """Checks the Telegram requests of all scenarios together, because the compiler takes seconds to start."""
+    if hasattr(session.config, "workerinput"):
+        return
+    requests, needs_all = telegram_contract.recorded_requests(), session.config.getoption("all_telegram_methods")
+    if not requests and not needs_all:
+        return
+    problems = telegram_contract.problems_in(requests)
+    methods = {request["method"] for request in requests}
+    if needs_all:
+        problems += [f"no scenario calls {name}" for name in sorted(telegram_contract.methods_in_code() - methods)]
+    print(f"\nTelegram: {len(requests)} kinds of requests of {len(methods)} methods, {len(problems)} problems")
+    if problems:
+        print(*problems, sep="\n")
+        session.exitstatus = pytest.ExitCode.TESTS_FAILED
+
+
 def group_of(item):
-    """The test's suite or module, such as e2e/shows or integration/locks. One worker runs a whole group."""
+    """The test's suite or module, such as e2e/shows or integration/subscriptions. One worker runs a whole group."""
     kind, name, *_ = item.path.relative_to(TESTS).with_suffix("").parts
     return f"{kind}/{name.removeprefix('test_')}"
 

@@ -27,7 +27,7 @@ def open_shop(world, free_lesson):
         COURSE,
         COURSE,
     )
-    world.gateway("PUT", f"/v1/courses/{COURSE}/free-lessons", {"lessons": [{"lesson_id": free_lesson}]})
+    world.open_to_visitors(free_lesson)
     eventually(60, "the free lesson plays", lambda: world.sql("select 1 from access.v_free_lessons"))
 
 

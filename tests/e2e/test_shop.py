@@ -24,7 +24,7 @@ PROVIDERS = ("yookassa", "stripe", "crypto_pay")
 
 
 def open_at_boomstream(world):
-    return sum(buyer["live"] for buyer in world.control("GET", "/ledger")["buyers"])
+    return sum(buyer["live"] for buyer in world.buyers())
 
 
 @pytest.fixture
@@ -54,7 +54,7 @@ def lessons(world, mail):
     world.start("fulfilment")
     *lessons, free = [lesson for lesson, steps in world.connect_course() if steps > 0][: len(SCREENS) + 1]
     world.attach([*lessons, free])
-    world.gateway("PUT", f"/v1/courses/{COURSE}/free-lessons", {"lessons": [{"lesson_id": free}]})
+    world.open_to_visitors(free)
     author = world.gateway("POST", "/v1/users", {"email": "author@example.org", "first_name": "Anna", "locale": "en"})[
         "id"
     ]

@@ -69,7 +69,7 @@ def visit(world, course, screens, grants):
     who = {screen: course[screen] for screen in screens}
     said = run_node("site.mjs", world.gateway_url, world.sandbox_url, PICTURES, who)
     world.assert_settled(expected=grants, subscriptions=grants)
-    buyers = world.control("GET", "/ledger")["buyers"]
+    buyers = world.buyers()
     assert not any(
         b["email"] == one["email"] and b["hash"] == one["code"] for b in buyers for one in who.values()
     ), "Boomstream has a code that lets in here"
@@ -115,7 +115,7 @@ def test_student_without_javascript_watches_and_deletes_the_account(world, cours
     eventually(
         60,
         "the student's video is closed at Boomstream",
-        lambda: leaves["email"] not in {b["email"] for b in world.control("GET", "/ledger")["buyers"] if b["live"]}
+        lambda: leaves["email"] not in {b["email"] for b in world.buyers() if b["live"]}
         and world.grants("revoked") == 1,
     )
     world.assert_nothing_parked()

@@ -120,7 +120,7 @@ def test_a_guest_has_access_until_the_invitation_ends(world):
     world.gateway("POST", "/v1/users", {"email": "guest@example.org"})
 
     def buyers():
-        return sum(buyer["live"] for buyer in world.control("GET", "/ledger")["buyers"])
+        return sum(buyer["live"] for buyer in world.buyers())
 
     def invite(**until):
         return world.gateway("POST", "/v1/guests", {"course_id": COURSE, "email": "guest@example.org", **until})[

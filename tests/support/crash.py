@@ -44,7 +44,7 @@ class crash_run:
         return tried
 
     def points(self, daemon, first, stride):
-        """Nothing of the work may be left open before the next point: a call in flight takes 12 s to be read back, a
+        """Nothing of the work may be left open before the next point: a call in flight takes 12 s to be repeated, a
         dead leader's lease 10 s to run out."""
         world = self.world
         world.stop(daemon)

@@ -159,7 +159,7 @@ def run_with(name, passes, seconds, bad_days, share=0.2, instances=(), limit=240
 
 def assert_shared(world, instances):
     """Nothing failed: then no call was made twice, and every instance did part of the work."""
-    grants = world.calls("boomstream", "addbuyer")
+    grants = world.grant_calls()
     if grants != world.grants():
         raise Failed(f"{grants} addbuyer calls for {world.grants()} grants")
 
@@ -171,12 +171,14 @@ def assert_shared(world, instances):
         done, running = world.sql(
             "select coalesce(sum(pages_done), 0), count(*) filter (where finished_at is null) " "from learning.sweeps"
         )[0]
-        counted.append((done, world.calls("stepik", "course-grades")))
+        syncs = [name for name, (daemon, _) in world.started.items() if daemon == "stepik-sync"]
+        polls = sum(world.metric(name, "coursegate_stepik_polls_total") for name in syncs)
+        counted.append((done + polls, world.calls("stepik", "course-grades")))
         return running == 0 and counted[-1][0] == counted[-1][1]
 
     counted = []
     try:
-        eventually(30, "one grades call per page of a sweep, none twice", pages, every=0.02)
+        eventually(30, "one grades call per page or planned student, none twice", pages, every=0.02)
     except Failed as fault:
         raise Failed(f"{fault}; (pages, calls) at last: {counted[-3:]}") from fault
 

@@ -60,12 +60,13 @@ def add_course(world):
         f"/v1/courses/{COURSE}",
         {"title": "Sample", "stepik_client_id": "client", "stepik_client_secret": "secret"},
     )
+    world.gateway("PUT", f"/v1/courses/{COURSE}/subscriptions/VIDEOS", {"kind": "single"})
     world.gateway(
         "POST",
         f"/v1/courses/{COURSE}/media",
         {
             "rows": [
-                {"lesson_id": lesson, "part": 1, "boom_media": f"VIDEO{n:03}", "subscription_code": f"S{n}"}
+                {"lesson_id": lesson, "part": 1, "boom_media": f"VIDEO{n:03}", "subscription_code": "VIDEOS"}
                 for n, (_, lesson, _, _) in enumerate(lessons)
             ]
         },

@@ -37,8 +37,10 @@ insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason
          case when is_passed then 'Every task of the lesson is passed.' else 'Opens when every task of the lesson is passed.' end
     from new_progress;
 insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, stepik_user_id, state, cause, lane,
-    attempts, passed_after, passed_before, seen_at, wanted_at, asked_at, confirmed_at)
+    attempts, passed_after, passed_before, seen_at, wanted_at, asked_at, confirmed_at, scopes, open_scopes, videos)
   select gen_random_uuid(), user_id, %(course)s, lesson_id, m.subscription_code, m.boom_media, stepik_user_id, grant_state, 'on_pass',
-         'fresh', 1, t.at, t.at, t.at, t.at, t.at, case when grant_state = 'confirmed' then t.at end
+         'fresh', 1, t.at, t.at, t.at, t.at, t.at, case when grant_state = 'confirmed' then t.at end,
+         array[m.boom_media], playing.videos, playing.videos
     from new_progress join catalog.lesson_media m using (lesson_id) cross join (select now() - interval '2 days' as at) t
+   cross join lateral (select case when grant_state = 'confirmed' then array[m.boom_media] else '{}' end as videos) playing
    where grant_state is not null and m.course_id = %(course)s;

@@ -129,7 +129,7 @@ def test_facts_of_a_product_and_a_course(school):
 
 
 def test_only_a_free_lesson_is_a_subject(school):
-    world, path = school.world, f"/v1/courses/{COURSE}/free-lessons"
+    world = school.world
     lesson = school.lessons[-2]
     world.attach([lesson])
     ((title,),) = world.sql("select lesson_title from learning.v_structure where lesson_id = %s", lesson)
@@ -143,7 +143,7 @@ def test_only_a_free_lesson_is_a_subject(school):
     assert (
         call(world.gateway_url, "POST", "/v1/posts", asked, TOKEN)[0] // 100 == 4
     ), "a post about a lesson that is not free"
-    world.gateway("PUT", path, {"lessons": [{"lesson_id": lesson}]})
+    world.open_to_visitors(lesson)
     eventually(
         120,
         "the free lesson plays",
@@ -152,7 +152,7 @@ def test_only_a_free_lesson_is_a_subject(school):
     post = draft(school, "lesson", lesson, "", locale="uk")
     assert lines_of(school, post) == [title], "a free lesson"
     brightness(school, "lesson", fetch(seller(school), poster_path(school, post)))
-    world.gateway("PUT", path, {"lessons": []})
+    world.open_to_visitors()
     eventually(120, "the lesson is no subject any more", lambda: lines_of(school, post) is None)
 
 

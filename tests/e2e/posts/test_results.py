@@ -165,7 +165,7 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
     free_before = world.sql("select lesson_id from access.v_free_lessons where course_id = %s", COURSE)
     if not free_before:
         world.attach([lesson])
-        world.gateway("PUT", f"/v1/courses/{COURSE}/free-lessons", {"lessons": [{"lesson_id": lesson}]})
+        world.open_to_visitors(lesson)
     (lesson,), *_ = eventually(
         120,
         "a free lesson plays",

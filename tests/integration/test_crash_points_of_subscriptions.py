@@ -1,0 +1,116 @@
+"""Every crash point of a student's move from a group, of an address trial, and of a free lesson's buyer:
+boomstream-grant dies before and after each socket call. CRASH_STRIDE=10 takes every tenth."""
+import os
+
+import pytest
+
+from support.crash import crash_run, print_points
+from support.subscriptions import (
+    assert_moved_once,
+    change_to_single,
+    end_grace_periods,
+    expire_claims,
+    former_buyers,
+    has_finished_trial,
+    live_buyers,
+    pass_lessons,
+    plays,
+)
+from support.world import COURSE
+
+pytestmark = pytest.mark.long("crash-subscriptions")
+STUDENTS = 150  # more than one system has crash points
+
+
+class subscription_run(crash_run):
+    def run(self, shares):
+        with self.world as world:
+            world.extra_env["boomstream-grant"] = {"BOOMSTREAM_MOVES_AT_ONCE": "0"}
+            world.start_all()
+            self.lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:2]
+            self.prepare()
+            world.stop("stepik-sync")
+            tried = [self.points(*share) for share in shares]
+            self.assert_once()
+            world.assert_nothing_parked()
+            world.assert_no_surprises()
+        return tried
+
+    def start(self, daemon, at):
+        expire_claims(self.world)
+        return super().start(daemon, at)
+
+
+class move_run(subscription_run):
+    """One lesson has two videos, so a grant needs two buyers."""
+
+    def prepare(self):
+        parts = [
+            {"part": n, "boom_media": f"V{lesson}", "subscription_code": "SBXGROUP"}
+            for n, lesson in enumerate(self.lessons, 1)
+        ]
+        self.world.gateway("PUT", f"/v1/courses/{COURSE}/lessons/{self.lessons[0]}/media", {"parts": parts})
+        self.users = pass_lessons(self.world, self.lessons[:1], STUDENTS)
+        change_to_single(self.world)
+
+    def begin_one(self):
+        """The student's turn comes without the timer. Each is the course's first, whose buyer is read back."""
+        self.world.sql(
+            "delete from access.group_moves; update access.subscription_lists set next_at = now();"
+            " with turn as (update access.buyers set may_move = true where user_id = %s returning user_id)"
+            " insert into access.dirty (user_id, lane) select user_id, 'backfill' from turn on conflict do nothing",
+            self.users[self.passed],
+        )
+
+    def settled(self):
+        watching = self.world.sql("select count(distinct user_id) from access.v_grants where cardinality(videos) = 2")
+        assert watching == [(STUDENTS,)], "the move has closed a video"
+        end_grace_periods(self.world)
+        return former_buyers(self.world) == STUDENTS - self.passed
+
+    def assert_once(self):
+        assert len(live_buyers(self.world, "SBXGROUP")) == STUDENTS - self.passed
+        assert_moved_once(self.world, self.passed, videos=2)
+
+
+class trial_and_visitors_run(subscription_run):
+    """The author names a new subscription for students, and another for visitors."""
+
+    def prepare(self):
+        rows = [{"lesson_id": lesson, "part": 1, "boom_media": f"V{lesson}"} for lesson in self.lessons]
+        self.world.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": rows})
+
+    def begin_one(self):
+        world, course = self.world, f"/v1/courses/{COURSE}"
+        self.for_students, self.for_visitors = f"TRIAL{self.passed:03}", f"VISIT{self.passed:03}"
+        for code, lessons in ((self.for_students, self.lessons), (self.for_visitors, self.lessons[1:])):
+            world.control(
+                "POST", "/subscriptions", {"code": code, "kind": "single", "media": [f"V{l}" for l in lessons]}
+            )
+            world.gateway("PUT", f"{course}/subscriptions/{code}", {"kind": "single"})
+        world.gateway("PUT", f"{course}/subscription", {"subscription_code": self.for_students})
+        free = {"lessons": [{"lesson_id": self.lessons[0]}], "subscription_code": self.for_visitors}
+        world.gateway("PUT", f"{course}/free-lessons", free)
+
+    def settled(self):
+        """No test buyer is left, and Boomstream has exactly the visitors' codes that we know."""
+        world = self.world
+        if not has_finished_trial(world, self.for_students):
+            return False
+        live = {(b["subscription"], b["hash"]) for b in world.control("GET", "/ledger")["buyers"] if b["live"]}
+        known = {
+            (self.for_visitors, code) for code, in world.sql("select hash from access.visitor_buyers where is_live")
+        }
+        return bool(known) and live == known
+
+    def assert_once(self):
+        ((code,),) = self.world.sql("select hash from access.v_free_videos")
+        assert [plays(self.world, lesson, code) for lesson in self.lessons] == [True, False]
+        assert all(buyer["created"] == 1 for buyer in self.world.buyers())
+
+
+@pytest.mark.parametrize("when", ["before", "after"])
+@pytest.mark.parametrize("run", [move_run, trial_and_visitors_run])
+def test_no_buyer_is_lost_doubled_or_left_behind(run, when):
+    stride = int(os.environ.get("CRASH_STRIDE", "1"))
+    assert print_points(when, ("boomstream-grant", 1, stride), run=run) > 0

@@ -1,0 +1,70 @@
+"""Steps that the tests of single subscriptions and of the move from a group share."""
+from support.world import COURSE, call, eventually
+
+SUBSCRIPTION = f"/v1/courses/{COURSE}/subscription"
+
+
+def live_buyers(world, subscription):
+    return [b for b in world.buyers() if b["live"] and b["subscription"] == subscription]
+
+
+def plays(world, lesson, code):
+    """Whether the sandbox's player plays the video of this lesson for this code."""
+    return call(world.sandbox_url, "GET", f"/V{lesson}/config?id_recovery={code}")[1]["mediaData"] is not None
+
+
+def pass_lessons(world, lessons, students=1):
+    """New students pass the lessons. Returns their user ids once all grants are confirmed."""
+    expected = world.grants() + students * len(lessons)
+    enrolled = world.enrol(students)
+    for stepik_id, _ in enrolled:
+        for lesson in lessons:
+            world.pass_lesson(stepik_id, lesson)
+    eventually(120, "the passed lessons are open", lambda: world.grants() == expected)
+    return [user for _, user in enrolled]
+
+
+def has_finished_trial(world, subscription):
+    return world.sql(
+        "select 1 from access.address_trials where subscription_code = %s and shares_address and due_at is null",
+        subscription,
+    )
+
+
+def change_to_single(world):
+    """Returns when boomstream-grant is ready to move all buyers of the group."""
+    world.gateway("PUT", SUBSCRIPTION, {"subscription_code": "SBXVIDEO"})
+    eventually(60, "the address trial is over", lambda: has_finished_trial(world, "SBXVIDEO"))
+    students = len(live_buyers(world, "SBXGROUP"))
+    eventually(60, "all students are to move", lambda: former_buyers(world) == students)
+
+
+def former_buyers(world):
+    return world.gateway("GET", SUBSCRIPTION)["former_buyers"]
+
+
+def expire_claims(world):
+    """Time passes while boomstream-grant is dead, so the work that it had claimed is due again."""
+    world.sql(
+        "update access.buyers set asked_until = now() where asked_until is not null;"
+        "update access.subscription_lists set next_at = now();"
+        "update access.address_trials set due_at = now() where due_at is not null;"
+        "update access.free_videos set claimed_until = now() where claimed_until is not null"
+    )
+
+
+def end_grace_periods(world):
+    """30 days pass for the old buyers of students who have moved."""
+    world.sql("update access.buyers set due_at = now() where state = 'closing' and due_at > now() + interval '1 day'")
+
+
+def assert_moved_once(world, students, videos):
+    """Each of the students has one working code per video. No buyer was created twice, and nobody was notified."""
+    moved = [b for b in world.buyers() if b["subscription"] == "SBXVIDEO"]
+    assert len(moved) == len({(b["email"], b["media"]) for b in moved}) == students * videos
+    assert all(b["created"] == 1 and plays(world, b["media"][1:], b["hash"]) for b in moved)
+    eventually(60, "empty outboxes", world.outboxes_empty)
+    assert not world.sql(
+        "select 1 from accounts.v_feed where event->>'type' = 'grant_revoked'"
+        " or (event->>'type' = 'grant_issued' and event->'data'->>'subscription_code' = 'SBXVIDEO')"
+    )
