@@ -11,6 +11,7 @@
 #include <openssl/param_build.h>
 
 #include <algorithm>
+#include <charconv>
 
 namespace coursegate::web_gateway {
 namespace {
@@ -161,6 +162,18 @@ std::optional<std::string> optional_text_of(const nlohmann::json& j, const char*
     return at != j.end() && at->is_string() ? std::optional(at->get<std::string>()) : std::nullopt;
 }
 
+// Telegram's example shows a number, but other clients report that a string of digits arrives.
+std::optional<std::int64_t> telegram_id_of(const nlohmann::json& j)
+{
+    const auto digits = optional_text_of(j, "id");
+    if (!digits)
+        return integer_of(j, "id");
+    std::int64_t id = 0;
+    const auto* end = digits->data() + digits->size();
+    const auto parsed = std::from_chars(digits->data(), end, id);
+    return parsed.ec == std::errc() && parsed.ptr == end ? std::optional(id) : std::nullopt;
+}
+
 id_token_claims claims_of(const nlohmann::json& j)
 {
     id_token_claims out;
@@ -183,7 +196,7 @@ id_token_claims claims_of(const nlohmann::json& j)
     out.given_name = text_of(j, "given_name");
     out.family_name = text_of(j, "family_name");
     out.username = text_of(j, "preferred_username");
-    out.telegram_id = integer_of(j, "id");
+    out.telegram_id = telegram_id_of(j);
     return out;
 }
 

@@ -239,6 +239,20 @@ TEST_CASE("keys are kept as long as their provider says, within reason")
     CHECK(kept("max-age=x") == 1min);
 }
 
+TEST_CASE("Telegram's claim id may be a number or a string of digits")
+{
+    const auto keys = set_of({ec().jwk()});
+    const auto id_in = [&](const nlohmann::json& id) {
+        const auto claims = keys.verified(ec().token(nlohmann::json{{"id", id}}));
+        REQUIRE(claims.has_value());
+        return claims->telegram_id;
+    };
+    CHECK(id_in(8'000'000'001) == 8'000'000'001);
+    CHECK(id_in("8000000001") == 8'000'000'001);
+    for (const auto* bad : {"", "7x", " 7", "7.5", "99999999999999999999"})
+        CHECK_FALSE(id_in(bad).has_value());
+}
+
 TEST_CASE("the widget's word is believed when Telegram signed it within the hour")
 {
     // The signature was made by other software.
