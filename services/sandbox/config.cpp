@@ -10,6 +10,8 @@ config read_config(runtime::environment& env)
         "PORT", "port of everything the sandbox plays, its control API and its page", 1, 65535, 8090));
     out.students = static_cast<int>(
         env.integer("SANDBOX_STUDENTS", "students enrolled in the sample course at start", 0, 100'000, 0));
+    out.telegram_log =
+        env.text("SANDBOX_TELEGRAM_LOG", "file to which each Bot API request is appended; empty: none", "");
     return out;
 }
 

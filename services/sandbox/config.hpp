@@ -8,8 +8,9 @@ namespace coursegate::sandbox {
 struct config
 {
     runtime::settings runtime;
-    int port = 0;     // PORT
-    int students = 0; // SANDBOX_STUDENTS
+    int port = 0;             // PORT
+    int students = 0;         // SANDBOX_STUDENTS
+    std::string telegram_log; // SANDBOX_TELEGRAM_LOG
 };
 
 config read_config(runtime::environment& env);

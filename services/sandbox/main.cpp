@@ -25,6 +25,8 @@ try {
     sandbox::boomstream_api boomstream{world};
     sandbox::telegram_webhooks webhooks{daemon.executor(), world, stage.waiting()};
     sandbox::telegram_api telegram{world, stage.waiting(), webhooks};
+    if (!cfg.telegram_log.empty())
+        telegram.log_requests_to(cfg.telegram_log);
     sandbox::payment_notices notices{daemon.executor(), world, stage.waiting()};
     http::server server{daemon.executor(), sandbox::server_settings(cfg.runtime.admin_host, cfg.port),
         sandbox::routes(world, stage, stepik, boomstream, telegram, notices)};

@@ -8,6 +8,7 @@
 #include "handlers/telegram/json.hpp"
 #include "handlers/telegram/methods.hpp"
 
+#include "coursegate/base/error.hpp"
 #include "coursegate/base/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -16,6 +17,7 @@
 #include <array>
 #include <cctype>
 #include <chrono>
+#include <fstream>
 
 namespace coursegate::sandbox {
 
@@ -307,6 +309,20 @@ struct telegram_api::impl
         }
     }
 
+    void log_request(const http::request& r, const std::string& method)
+    {
+        if (!request_log.is_open())
+            return;
+        nlohmann::json line{{"method", method}, {"user_agent", r.headers.get("User-Agent").value_or("")}};
+        if (r.headers.get("Content-Type") == "application/json")
+            line["json"] = r.body;
+        else
+            line["form"] = arguments::of(r).form_fields();
+        request_log << line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << '\n'
+                    << std::flush;
+    }
+
+    std::ofstream request_log;
     world& w;
     telegram::messenger& m;
     waits& waiting;
@@ -327,6 +343,13 @@ telegram_api::telegram_api(world& w, waits& waiting, telegram_webhooks& webhooks
 
 telegram_api::~telegram_api() = default;
 
+void telegram_api::log_requests_to(const std::string& path)
+{
+    impl_->request_log.open(path, std::ios::app);
+    if (!impl_->request_log)
+        throw base::bad_configuration("SANDBOX_TELEGRAM_LOG names " + path + ", which can't be written");
+}
+
 bool telegram_api::is_for_bots(const http::request& r)
 {
     return r.path.starts_with("/bot") || r.path.starts_with("/file/bot");
@@ -337,6 +360,7 @@ async::task<http::response> telegram_api::call(const http::request& r, response_
     std::optional<refusal> refused; // a catch block can't co_await
     try {
         const auto [token, path_method] = parts_of(r.path);
+        impl_->log_request(r, path_method);
         auto& b = impl_->bot_of(token);
         auto a = telegram_arguments::of(r);
         const auto name = base::lowered(path_method.empty() ? a.text("method") : path_method);

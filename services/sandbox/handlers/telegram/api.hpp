@@ -21,6 +21,10 @@ public:
     telegram_api(world& w, waits& waiting, telegram_webhooks& webhooks);
     ~telegram_api();
 
+    // Appends a line for each request: {"method", "user_agent", "json": the body as text}, or with "form" in
+    // place of "json" (telegram_arguments::form_fields). Throws base::bad_configuration if the file can't be opened.
+    void log_requests_to(const std::string& path);
+
     // Does this path belong to a bot? "/bot123:secret/getMe", "/file/bot…"
     static bool is_for_bots(const http::request& r);
 

@@ -65,6 +65,14 @@ telegram_arguments telegram_arguments::of_json(const std::string& body)
     return out;
 }
 
+nlohmann::json telegram_arguments::form_fields() const
+{
+    nlohmann::json out = texts_;
+    for (const auto& [name, uploaded] : files_)
+        out[name] = {{"upload", uploaded.name}};
+    return out;
+}
+
 void telegram_arguments::add_json(const std::string& body)
 {
     if (base::trimmed(body).empty())

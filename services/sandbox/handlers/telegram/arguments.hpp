@@ -37,6 +37,8 @@ public:
     // The file sent in the field itself, or in the field that it names with "attach://name". nullptr: no
     // upload.
     const upload* file(const std::string& name) const;
+    // The fields of a query or form: {"chat_id": "7", "photo": {"upload": "picture.png"}}.
+    nlohmann::json form_fields() const;
 
 private:
     void add_json(const std::string& body);
