@@ -8,9 +8,9 @@ import zlib
 
 from visitor import Refused
 
-SHOP = {"shop_id": "100500", "secret": "test_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
+SHOP = {"shop_id": "100500", "secret": "live_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
 APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
-STRIPE = {"secret": "sk_test_sandbox", "receipts": "nobody"}
+STRIPE = {"secret": "sk_live_sandbox", "receipts": "nobody"}
 TERMS = {
     "kind": "sole_proprietor",
     "legal_name": "ИП Иванова Вера Павловна",

@@ -767,6 +767,7 @@ components:
         quantity: {type: integer, description: Pieces; total is the price of all of them.}
         returned: {type: integer, description: Pieces that were given back one by one.}
         came_by: {type: string, nullable: true, description: 'The word of ?from= in the link that the buyer followed.'}
+        is_test: {type: boolean, description: 'Staff pay it through an account in test mode, so no real money moves.'}
         is_given: {type: boolean, description: 'By hand, without money.'}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         paid_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}

@@ -66,7 +66,8 @@ void read_bot(
         "");
     if (token.empty())
         return;
-    if (token.expose().find(':') == std::string::npos)
+    // A token that ends in "/test" would lead to Telegram's test environment, whose Stars are not real money.
+    if (token.expose().find(':') == std::string::npos || token.expose().find('/') != std::string::npos)
         env.fault(prefix + "TOKEN: a number, a colon and a secret are expected, as @BotFather gives them");
     out.bots.push_back(b);
     out.tokens.emplace(name, token);

@@ -15,7 +15,7 @@ async function control(method, path, body) {
 }
 const rub = (value) => ({ value, currency: 'RUB' });
 const receipt = (value) => ({ customer: { email: 'ann@example.org' },
-  items: [{ description: 'Course', quantity: '1.00', amount: rub(value), vat_code: 1 }] });
+  items: [{ description: 'Course', quantity: 1, amount: rub(value), vat_code: 1 }] });
 
 const isAbout = (parameter) => ({ response }) => response.status === 400 && response.data.parameter === parameter;
 
@@ -23,7 +23,7 @@ async function sellByYooKassa() {
   const heard = createServer().listen(0, '127.0.0.1');
   await once(heard, 'listening');
   await control('PUT', 'payments/yookassa', { notice_url: `http://127.0.0.1:${heard.address().port}/` });
-  const shop = new yookassa.YooCheckout({ shopId: '100500', secretKey: 'test_sandbox-shop-key' });
+  const shop = new yookassa.YooCheckout({ shopId: '100500', secretKey: 'live_sandbox-shop-key' });
   shop.root = `${sandbox}/yookassa/v3`;
 
   const order = { amount: rub('1500.00'), capture: true, description: 'Order 7', metadata: { order: '7' },
@@ -58,7 +58,7 @@ async function sellByStripe() {
   const { hostname, port: sandboxPort } = new URL(sandbox);
   const httpClient = Stripe.createFetchHttpClient((url, init) => fetch(url.replace('/v1/', '/stripe/v1/'), init));
   const client = (key) => new Stripe(key, { host: hostname, port: sandboxPort, protocol: 'http', httpClient });
-  const shop = client('sk_test_sandbox');
+  const shop = client('sk_live_sandbox');
   const events = [];
   const heard = createServer(async (request, answer) => {
     try {

@@ -106,7 +106,7 @@ async::task<provider_reply> crypto_pay::call(
     co_return out;
 }
 
-async::task<void> crypto_pay::check(const provider_account& a)
+async::task<account_mode> crypto_pay::check(const provider_account& a)
 {
     using texts::say;
     site::checked_key(a.secret.expose(), "secret");
@@ -117,6 +117,8 @@ async::task<void> crypto_pay::check(const provider_account& a)
         throw wrong("secret", say("Crypto Pay does not know this token."));
     if (!me.is_good())
         throw base::dependency_down("Crypto Pay did not answer: " + me.problem);
+    co_return account_mode{
+        .is_test = fields::text(me.body, "payment_processing_bot_username") == "CryptoTestnetBot"};
 }
 
 async::task<payment_answer> crypto_pay::ask(const provider_account& a, const payment_request& p)

@@ -27,6 +27,24 @@
 
 namespace coursegate::billing {
 
+// What a provider reports about an account.
+struct account_mode
+{
+    bool is_test = false;         // no real money moves, and anybody could pay with a published test card
+    bool issues_receipts = false; // the provider passes fiscal receipts to an online cash register
+
+    bool operator==(const account_mode&) const = default;
+};
+
+// The fiscal receipt of a completed payment or refund.
+enum class receipt_status
+{
+    fine, // it is registered, or receipts are no business of this provider
+    pending,
+    canceled,      // the cash register has rejected it
+    not_requested, // the account has no cash register
+};
+
 // A seller's account at a provider.
 struct provider_account
 {
@@ -37,6 +55,8 @@ struct provider_account
     base::secret secret;
     std::string notice_token;     // part of the URL to which the provider posts its notices
     base::secret notice_secret{}; // signs notices, if the provider has a separate secret for that
+    account_mode mode{};
+    base::time_point checked_at{}; // when these keys were saved
 };
 
 struct payment_request
@@ -87,6 +107,9 @@ struct payment_answer
     std::string detail{};  // the provider's reason for a failure; contains no secret
     std::string trouble{}; // set if the provider rejects the account's keys; shown to the seller
     std::optional<base::time_point> look_again_at{}; // max(): don't poll, we will be notified
+    bool is_test = false;                            // the provider marks this payment as a test
+    bool is_mode_outdated = false; // the refusal suggests that the stored account_mode is wrong
+    receipt_status receipt = receipt_status::fine;
 };
 
 struct refund_request
@@ -111,6 +134,7 @@ struct refund_answer
     std::string detail{}; // "by_hand": the provider can't refund automatically
     std::string trouble{};
     std::optional<base::time_point> look_again_at{};
+    receipt_status receipt = receipt_status::fine;
 };
 
 struct receipt_answer
@@ -185,7 +209,7 @@ public:
 
     // Tests the settings and the secret. Throws `refused` naming the wrong setting ("shop_id", "secret"), or
     // base::dependency_down if the provider is unreachable.
-    virtual async::task<void> check(const provider_account& a) = 0;
+    virtual async::task<account_mode> check(const provider_account& a) = 0;
 
     // Creates the payment. A retry with the same key returns the existing payment.
     virtual async::task<payment_answer> ask(const provider_account& a, const payment_request& p) = 0;
@@ -205,6 +229,13 @@ public:
     {
         receipt_answer by_hand; // a provider that makes no receipts
         co_return by_hand;
+    }
+
+    // The status of the receipt of the payment or refund with this id at the provider; `pending` if the call fails.
+    virtual async::task<receipt_status> read_receipt(
+        const provider_account&, std::string /*object_id*/, bool /*is_refund*/)
+    {
+        co_return receipt_status::fine; // a provider that makes no receipts
     }
 
     // Nothing if the notice is not authentic: it is truncated, or its signature is wrong.

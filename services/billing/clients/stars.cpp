@@ -62,7 +62,7 @@ std::optional<payment_answer> look(
 
 } // namespace
 
-async::task<void> stars::check(const provider_account& a)
+async::task<account_mode> stars::check(const provider_account& a)
 {
     using texts::say;
     must_say_who_issues_receipts(a);
@@ -71,6 +71,7 @@ async::task<void> stars::check(const provider_account& a)
     if (!bot)
         throw wrong("provider",
             say("Stars need a bot of your own: one that speaks of your courses, and of no other seller's."));
+    co_return account_mode{}; // telegram-bot refuses a token for Telegram's test environment
 }
 
 // Polls for the bot's answer: it comes within a moment, and a buyer may be waiting for the payment page.

@@ -19,7 +19,7 @@ public:
     bool takes(currency c) const override { return c == currency::stars; }
     std::chrono::minutes waits() const override { return std::chrono::minutes(30); }
 
-    async::task<void> check(const provider_account& a) override;
+    async::task<account_mode> check(const provider_account& a) override;
     async::task<payment_answer> ask(const provider_account& a, const payment_request& p) override;
     async::task<payment_answer> read(const provider_account& a, const payment_request& p) override;
     async::task<refund_answer> refund(const provider_account& a, const refund_request& r) override;

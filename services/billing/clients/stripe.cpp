@@ -133,7 +133,7 @@ async::task<provider_reply> stripe::get_all(const provider_account& a, std::stri
     }
 }
 
-async::task<void> stripe::check(const provider_account& a)
+async::task<account_mode> stripe::check(const provider_account& a)
 {
     using texts::say;
     const auto key = site::checked_key(a.secret.expose(), "secret");
@@ -149,6 +149,7 @@ async::task<void> stripe::check(const provider_account& a)
         throw wrong("secret", say("Stripe does not know this key, or the key may not use Checkout."));
     if (!got.is_good())
         throw base::dependency_down("Stripe did not answer: " + got.problem);
+    co_return account_mode{.is_test = key.starts_with("sk_test_") || key.starts_with("rk_test_")};
 }
 
 async::task<payment_answer> stripe::ask(const provider_account& a, const payment_request& p)

@@ -101,6 +101,7 @@ payment_answer answer_of_session(const nlohmann::json& session)
     const auto intent_status = fields::text(intent, "status");
     out.object_id = fields::text(session, "id");
     out.pay_url = fields::link(session, "url");
+    out.is_test = fields::member(session, "livemode") == false;
     out.amount = cents_in(session, "amount_total");
     out.reference = fields::text(session, "client_reference_id");
     if (fields::text(session, "payment_status") == "paid") {

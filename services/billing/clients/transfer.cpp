@@ -13,13 +13,13 @@ bool transfer::takes(currency c) const
     return c == currency::rub || c == currency::uah || c == currency::usd || c == currency::eur;
 }
 
-async::task<void> transfer::check(const provider_account& a)
+async::task<account_mode> transfer::check(const provider_account& a)
 {
     using texts::say;
     if (fields::text(a.settings, "details").empty())
         throw wrong("details", say("Write down where buyers are to send the money."));
     must_say_who_issues_receipts(a);
-    co_return;
+    co_return account_mode{};
 }
 
 async::task<payment_answer> transfer::ask(const provider_account& a, const payment_request&)

@@ -41,7 +41,27 @@ std::string reason_of(const nlohmann::json& cancelled)
     return fields::text(fields::member(cancelled, "cancellation_details"), "reason");
 }
 
-payment_answer read_payment(const nlohmann::json& p)
+// `fiscalization` replaces the deprecated `fiscalization_enabled`.
+account_mode mode_of(const provider_account& a, const nlohmann::json& me)
+{
+    const auto& enabled = fields::member(fields::member(me, "fiscalization"), "enabled");
+    return {.is_test = fields::member(me, "test") == true || a.secret.expose().starts_with("test_"),
+        .issues_receipts =
+            (enabled.is_boolean() ? enabled : fields::member(me, "fiscalization_enabled")) == true};
+}
+
+receipt_status receipt_status_of(const provider_account& a, const nlohmann::json& payment_or_refund)
+{
+    const auto registration = fields::text(payment_or_refund, "receipt_registration");
+    if (registration == "pending")
+        return receipt_status::pending;
+    if (registration == "canceled")
+        return receipt_status::canceled;
+    return registration.empty() && !a.mode.issues_receipts ? receipt_status::not_requested
+                                                           : receipt_status::fine;
+}
+
+payment_answer read_payment(const provider_account& a, const nlohmann::json& p)
 {
     payment_answer out;
     const auto status = fields::text(p, "status");
@@ -60,6 +80,8 @@ payment_answer read_payment(const nlohmann::json& p)
     out.amount = amount_in(p);
     out.reference = fields::text(fields::member(p, "metadata"), "reference");
     out.detail = reason_of(p);
+    out.is_test = fields::member(p, "test") == true;
+    out.receipt = receipt_status_of(a, p);
     if (out.amount && out.news == payment_news::succeeded) {
         const auto income = income_of(p, *out.amount);
         if (income.currency == out.amount->currency && income.parts < out.amount->parts)
@@ -68,12 +90,13 @@ payment_answer read_payment(const nlohmann::json& p)
     return out;
 }
 
-refund_answer read_refund(const nlohmann::json& r)
+refund_answer read_refund(const provider_account& a, const nlohmann::json& r)
 {
     refund_answer out;
     const auto status = fields::text(r, "status");
     out.object_id = fields::text(r, "id");
     out.detail = reason_of(r);
+    out.receipt = receipt_status_of(a, r);
     if (status == "succeeded")
         out.news = refund_news::returned;
     else if (status == "canceled")
@@ -110,7 +133,7 @@ nlohmann::json receipt_of(
     out["items"] = nlohmann::json::array();
     for (const auto& line : receipt_lines(amount, pieces))
         out["items"].push_back({{"description", fields::shortened(p.title, title_limit)},
-            {"quantity", std::to_string(line.quantity) + ".00"}, {"amount", amount_json(line.each)},
+            {"quantity", line.quantity}, {"amount", amount_json(line.each)},
             {"vat_code", p.is_prepayment ? vat_code_of_prepayment(vat_code) : vat_code},
             {"payment_mode", p.is_prepayment ? "full_prepayment" : "full_payment"},
             {"payment_subject", "service"}});
@@ -123,8 +146,9 @@ std::string payment_body(const provider_account& a, const payment_request& p)
     nlohmann::json out{{"amount", amount_json(p.amount)}, {"capture", true},
         {"confirmation", {{"type", "redirect"}, {"return_url", p.return_url}}},
         {"description", fields::shortened("№ " + number + " · " + p.title, title_limit)},
-        {"metadata", {{"order", number}, {"reference", p.reference()}}},
-        {"receipt", receipt_of(a, p, p.amount, p.pieces)}};
+        {"metadata", {{"order", number}, {"reference", p.reference()}}}};
+    if (a.mode.issues_receipts)
+        out["receipt"] = receipt_of(a, p, p.amount, p.pieces);
     return fields::written(out);
 }
 
@@ -141,7 +165,8 @@ std::string refund_body(const provider_account& a, const refund_request& r)
 {
     nlohmann::json out{{"payment_id", r.payment.object_id}, {"amount", amount_json(r.amount)},
         {"description", description_of(r)}};
-    if (r.amount != r.payment.amount || (r.is_after_second_receipt && !r.payment.email.empty()))
+    if (a.mode.issues_receipts &&
+        (r.amount != r.payment.amount || (r.is_after_second_receipt && !r.payment.email.empty())))
         out["receipt"] = receipt_of(a, r.payment, r.amount, r.pieces);
     return fields::written(out);
 }
@@ -265,7 +290,7 @@ async::task<provider_reply> yookassa::post(
     co_return co_await send(a, std::move(request));
 }
 
-async::task<void> yookassa::check(const provider_account& a)
+async::task<account_mode> yookassa::check(const provider_account& a)
 {
     using texts::say;
     site::checked_number(fields::text(a.settings, "shop_id"), "shop_id", 1, 999'999'999'999);
@@ -278,6 +303,7 @@ async::task<void> yookassa::check(const provider_account& a)
         throw base::dependency_down("YooKassa did not answer: " + me.problem);
     if (fields::text(me.body, "status") == "disabled")
         throw wrong("shop_id", say("YooKassa has switched this shop off."));
+    co_return mode_of(a, me.body);
 }
 
 async::task<payment_answer> yookassa::ask(const provider_account& a, const payment_request& p)
@@ -287,12 +313,13 @@ async::task<payment_answer> yookassa::ask(const provider_account& a, const payme
     auto body = payment_body(a, p);
     const auto got = co_await post(a, "/payments", std::move(body), p.request_key);
     if (got.is_good())
-        co_return read_payment(got.body);
+        co_return read_payment(a, got.body);
     if (is_key_reused(got)) // our settings or texts changed since the first call
         co_return co_await find(a, p);
     auto out = unclear<payment_answer>(got);
     if (got.is_no()) {
         out.is_known = true;
+        out.is_mode_outdated = fields::text(got.body, "parameter") == "receipt";
         out.news = payment_news::refused;
     }
     co_return out;
@@ -302,7 +329,7 @@ async::task<payment_answer> yookassa::read(const provider_account& a, const paym
 {
     auto path = "/payments/" + base::percent_encode(p.object_id);
     const auto got = co_await get(a, std::move(path));
-    co_return got.is_good() ? read_payment(got.body) : unclear<payment_answer>(got);
+    co_return got.is_good() ? read_payment(a, got.body) : unclear<payment_answer>(got);
 }
 
 async::task<payment_answer> yookassa::find(const provider_account& a, const payment_request& p)
@@ -316,7 +343,7 @@ async::task<payment_answer> yookassa::find(const provider_account& a, const paym
             co_return unclear<payment_answer>(got);
         for (const auto& one : fields::member(got.body, "items"))
             if (fields::text(fields::member(one, "metadata"), "reference") == reference)
-                co_return read_payment(one);
+                co_return read_payment(a, one);
         cursor = fields::text(got.body, "next_cursor");
     } while (!cursor.empty());
     payment_answer out;
@@ -330,15 +357,16 @@ async::task<refund_answer> yookassa::refund(const provider_account& a, const ref
     if (!r.object_id.empty()) {
         auto path = "/refunds/" + base::percent_encode(r.object_id);
         const auto got = co_await get(a, std::move(path));
-        co_return got.is_good() ? read_refund(got.body) : unclear<refund_answer>(got);
+        co_return got.is_good() ? read_refund(a, got.body) : unclear<refund_answer>(got);
     }
-    const bool has_receipt = !r.payment.email.empty() || r.amount == r.payment.amount;
-    if (!has_receipt || base::now() - r.first_asked_at > key_lives)
+    const bool lacks_email =
+        a.mode.issues_receipts && r.payment.email.empty() && r.amount != r.payment.amount;
+    if (lacks_email || base::now() - r.first_asked_at > key_lives)
         co_return co_await find(a, r);
     auto body = refund_body(a, r);
     const auto got = co_await post(a, "/refunds", std::move(body), r.request_key);
     if (got.is_good())
-        co_return read_refund(got.body);
+        co_return read_refund(a, got.body);
     if (is_key_reused(got))
         co_return co_await find(a, r);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
@@ -375,7 +403,7 @@ async::task<refund_answer> yookassa::find(const provider_account& a, const refun
     const auto description = description_of(r);
     for (const auto& one : fields::member(got.body, "items"))
         if (fields::text(one, "description") == description)
-            co_return read_refund(one);
+            co_return read_refund(a, one);
     refund_answer out;
     out.news = refund_news::refused;
     out.detail = "not_found";
@@ -395,7 +423,7 @@ async::task<receipt_answer> yookassa::second_receipt(const provider_account& a, 
             if (settles_prepayment(one))
                 co_return read_second_receipt(one);
     }
-    if (p.email.empty()) // the buyer's account is gone
+    if (!a.mode.issues_receipts || p.email.empty()) // no email: the buyer's account is gone
         co_return by_hand;
     auto body = second_receipt_body(a, p);
     const auto got = co_await post(a, "/receipts", std::move(body), p.payment_id);
@@ -405,6 +433,14 @@ async::task<receipt_answer> yookassa::second_receipt(const provider_account& a, 
         co_return unclear<receipt_answer>(got);
     by_hand.detail = got.problem;
     co_return by_hand;
+}
+
+async::task<receipt_status> yookassa::read_receipt(
+    const provider_account& a, std::string object_id, bool is_refund)
+{
+    auto path = (is_refund ? "/refunds/" : "/payments/") + base::percent_encode(object_id);
+    const auto got = co_await get(a, std::move(path));
+    co_return got.is_good() ? receipt_status_of(a, got.body) : receipt_status::pending;
 }
 
 // YooKassa tells of disputes by mail only.

@@ -23,6 +23,7 @@ struct order_paid
     std::optional<std::string> code{};      // a promo code
     std::optional<std::int64_t> quantity{}; // `total` is the price of all pieces; nothing: one
     std::optional<std::string> came_by{};   // the word of ?from= in the buyer's link
+    std::optional<std::string> mode{};      // "live", or "test" if no real money has moved
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
@@ -39,6 +40,7 @@ struct order_paid
         m.text("code", code);
         m.id("quantity", quantity);
         m.text("came_by", came_by);
+        m.text("mode", mode);
     }
 };
 

@@ -30,7 +30,7 @@ payment_worker::payment_worker(
     auto& lists = loops_.add("providers' lists", [this] { return compare_lists(); });
     for (const auto* loop : {&payments, &refunds, &lists})
         db_.on_commit(std::string(payments_topic), loop->waker());
-    loops_.add("second receipts", [this] { return issue_receipts(); });
+    loops_.add("receipts", [this] { return issue_receipts(); });
     auto& reversals = loops_.add("reversals", [this] { return follow_reversals(); });
     db_.on_commit(std::string(reversals_topic), reversals.waker());
 }
@@ -199,7 +199,7 @@ async::task<void> payment_worker::read_reversals(std::shared_ptr<const due_rever
     co_await db_.transact(body);
 }
 
-// ---- Second receipts ----
+// ---- Receipts ----
 
 // A full hall's receipts are all due at once. They get half of the calls, so that buyers need not wait.
 async::task<std::chrono::microseconds> payment_worker::issue_receipts()
@@ -207,13 +207,22 @@ async::task<std::chrono::microseconds> payment_worker::issue_receipts()
     if (calls_.running() >= most_calls / 2)
         co_return busy_poll;
     const auto room = static_cast<int>(most_calls / 2 - calls_.running());
-    auto body = [&](db::transaction& tx) { return take_due_receipts(tx, keys_, room); };
+    std::vector<receipt_check> checks;
+    auto body = [&](db::transaction& tx) {
+        auto taken = take_due_receipts(tx, keys_, room);
+        checks = take_receipt_checks(tx, keys_, room - static_cast<int>(taken.size()));
+        return taken;
+    };
     auto due = co_await db_.transact(body);
     for (auto& r : due) {
         const auto one = std::make_shared<const due_receipt>(std::move(r));
         calls_.spawn("billing.receipt", [this, one] { return issue_receipt(one); });
     }
-    co_return due.empty() ? std::chrono::microseconds(idle_poll) : busy_poll;
+    for (auto& c : checks) {
+        const auto one = std::make_shared<const receipt_check>(std::move(c));
+        calls_.spawn("billing.receipt_check", [this, one] { return check_receipt(one); });
+    }
+    co_return due.empty() && checks.empty() ? std::chrono::microseconds(idle_poll) : busy_poll;
 }
 
 // A crash at any point: the receipt is taken again when its lease ends, and looked up before it is sent again.
@@ -223,6 +232,15 @@ async::task<void> payment_worker::issue_receipt(std::shared_ptr<const due_receip
     if (auto* by = partner(due->account.provider))
         answer = co_await by->second_receipt(due->account, due->payment);
     auto body = [&](db::transaction& tx) { note_answer(tx, *due, answer); };
+    co_await db_.transact(body);
+}
+
+async::task<void> payment_worker::check_receipt(std::shared_ptr<const receipt_check> due)
+{
+    auto status = receipt_status::pending;
+    if (auto* by = partner(due->account.provider))
+        status = co_await by->read_receipt(due->account, due->receipt.object_id, due->receipt.is_of_refund());
+    auto body = [&](db::transaction& tx) { save_receipt_status(tx, due->receipt.receipt_id, status); };
     co_await db_.transact(body);
 }
 
@@ -248,9 +266,30 @@ async::task<void> payment_worker::save(site::actor by, account_wish w)
         throw wrong("currencies", texts::say("This way to pay does not take any of these currencies."));
     auto find = [&](db::transaction& tx) { return account_to_try(tx, keys_, w); };
     t.account = co_await db_.transact(find);
-    co_await there->check(t.account);
+    t.account.mode = co_await there->check(t.account);
     auto keep = [&](db::transaction& tx) { save_account(tx, keys_, by, t); };
     co_await db_.transact(keep);
+}
+
+// A seller may connect a cash register at any time. After a failure or a crash the stored mode stays until the
+// next comparison.
+async::task<void> payment_worker::refresh_mode(provider& by, const provider_account& account)
+{
+    const auto report = [&](const std::exception& e) {
+        log::info("the mode of a payment account could not be read",
+            {{"provider", account.provider}, {"detail", e.what()}});
+    };
+    try {
+        const auto mode = co_await by.check(account);
+        auto body = [&](db::transaction& tx) { save_mode(tx, account, mode); };
+        co_await db_.transact(body);
+    }
+    catch (const site::refused& e) {
+        report(e);
+    }
+    catch (const base::dependency_down& e) {
+        report(e);
+    }
 }
 
 // Each page is compared in its own transaction. A crash between pages: the list is read from its beginning an
@@ -264,6 +303,7 @@ async::task<std::chrono::microseconds> payment_worker::compare_lists()
     auto* by = partner(due->account.provider);
     if (!by)
         co_return 0s;
+    co_await refresh_mode(*by, due->account);
     std::optional<std::vector<std::string>> paid(std::in_place);
     listed_page page;
     try {

@@ -4,6 +4,7 @@
 
 #include "clients/provider.hpp"
 #include "storage/differences.hpp"
+#include "storage/missing_receipts.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
 #include "storage/refunds.hpp"
@@ -68,6 +69,8 @@ private:
     async::task<void> send_back(refund_ptr r);
     async::task<void> read_reversals(std::shared_ptr<const due_reversals> due);
     async::task<void> issue_receipt(std::shared_ptr<const due_receipt> due);
+    async::task<void> check_receipt(std::shared_ptr<const receipt_check> due);
+    async::task<void> refresh_mode(provider& by, const provider_account& account);
     provider* partner(std::string_view name) const;
 
     async::executor executor_;

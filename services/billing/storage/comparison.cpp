@@ -33,11 +33,11 @@ constexpr db::statement select_known_orders{
     "billing.known_orders", "select order_id from billing.orders where order_id = $1 and seller_id = $2"};
 
 // Payments that succeeded here and are missing from the provider's list. Skips those of the last hour: they
-// may have succeeded after the list was read.
+// may have succeeded after the list was read. Test keys and live keys have separate lists.
 constexpr db::statement select_not_there{"billing.payments_not_there", R"(
     select payment_id, order_id, object_id, amount, currency from billing.payments
     where account_id = $1 and state = 'succeeded' and object_id is not null and not object_id = any ($3)
-      and created_at > $2::timestamptz + interval '1 day' and succeeded_at < now() - interval '1 hour')"};
+      and created_at > $2::timestamptz + interval '1 day' and succeeded_at < now() - interval '1 hour' and is_test = $4)"};
 
 constexpr db::statement update_compared{"billing.finish_comparison", R"(
     update billing.provider_accounts set compared_until = now(),
@@ -140,7 +140,8 @@ void finish_comparison(
     db::transaction& tx, const due_comparison& c, const std::optional<std::vector<std::string>>& paid)
 {
     const auto& id = c.account.account_id;
-    const auto missing = paid ? tx.exec(select_not_there, id, c.since, *paid) : pqxx::result();
+    const auto missing =
+        paid ? tx.exec(select_not_there, id, c.since, *paid, c.account.mode.is_test) : pqxx::result();
     for (const auto& r : missing)
         add_difference(tx, {difference_kind::not_paid, id, db::get<std::string>(r, "object_id"),
                                db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),

@@ -2,6 +2,7 @@
 #include "storage/account_rows.hpp"
 #include "storage/differences.hpp"
 #include "storage/ledger.hpp"
+#include "storage/missing_receipts.hpp"
 #include "storage/order_rows.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
@@ -26,7 +27,7 @@ constexpr db::statement take_due_ones{"billing.take_due_payments", R"(
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment
+      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -42,7 +43,7 @@ constexpr db::statement take_one{"billing.take_payment", R"(
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment
+      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -67,6 +68,16 @@ constexpr db::statement update_succeeded{"billing.note_paid_payment",
     "update billing.payments set look_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
     " object_id = coalesce(nullif($2, ''), object_id) where payment_id = $1"};
 
+constexpr db::statement update_is_test{
+    "billing.mark_test_payment", "update billing.payments set is_test = $2 where payment_id = $1"};
+
+constexpr db::statement select_may_test{
+    "billing.may_pay_in_test_mode", "select billing.may_pay_in_test_mode($1, $2) as may"};
+
+// Each comparison reads the account's mode first.
+constexpr db::statement hurry_mode{"billing.refresh_account_mode",
+    "update billing.provider_accounts set compare_at = now() where account_id = $1"};
+
 constexpr db::statement hurry_payment{"billing.look_soon", R"(
     update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
     where payment_id = $1 and state <> 'succeeded')"};
@@ -82,8 +93,9 @@ constexpr db::statement hurry_refunds{"billing.look_soon_at_refunds", R"(
 
 constexpr db::statement insert_found{"billing.credit_found_payment", R"(
     insert into billing.payments
-      (payment_id, order_id, account_id, currency, amount, state, request_key, object_id, succeeded_at)
-    values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now()) on conflict (account_id, object_id) do nothing
+      (payment_id, order_id, account_id, currency, amount, state, request_key, object_id, succeeded_at, is_test)
+    values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3))
+    on conflict (account_id, object_id) do nothing
     returning payment_id)"};
 
 constexpr db::statement select_account{"billing.account_of_found_payment",
@@ -94,6 +106,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     due_payment out;
     out.account = read_account(r, keys);
     out.looks = db::get<int>(r, "looks");
+    out.is_test = db::get<bool>(r, "is_test_payment");
     auto& p = out.request;
     p.payment_id = db::get<base::uuid>(r, "payment_id");
     p.request_key = db::get<base::uuid>(r, "request_key");
@@ -141,7 +154,21 @@ void credit(db::transaction& tx, const due_payment& p, const payment_answer& a)
     book(tx, of, p.account.provider, received(asked.payment_id, asked.amount));
     if (a.fee)
         book(tx, of, p.account.provider, charged(asked.payment_id, *a.fee));
+    track_receipt(tx, {asked.payment_id, asked.payment_id, a.object_id, asked.amount, a.receipt});
     settle(tx, asked.order_id);
+}
+
+// Records the mode in which the provider has made the payment: the keys may have changed since the buyer chose
+// it. Returns false for test money from somebody who may not pay with it.
+bool admit_mode(db::transaction& tx, const due_payment& p, const payment_answer& a)
+{
+    auto mode = p.account.mode;
+    mode.is_test = mode.is_test || a.is_test;
+    save_mode(tx, p.account, mode);
+    if (mode.is_test != p.is_test)
+        tx.exec(update_is_test, p.request.payment_id, mode.is_test);
+    return !mode.is_test ||
+           db::get<bool>(tx.exec(select_may_test, p.request.user_id, p.account.seller_id)[0], "may");
 }
 
 } // namespace
@@ -168,12 +195,19 @@ void note_answer(db::transaction& tx, const due_payment& p, const payment_answer
 {
     plan_by_index(tx);
     note_trouble(tx, p.account.account_id, a.trouble);
+    if (a.is_mode_outdated) {
+        tx.exec(hurry_mode, p.account.account_id);
+        tx.wake_after_commit(std::string(payments_topic));
+    }
     const auto& asked = p.request;
     const auto before =
         parse_payment_state(db::get<std::string>(tx.exec(lock_payment, asked.payment_id).at(0), "state"));
     const auto now = a.news ? after(before, *a.news).value_or(before) : before;
     if (!a.is_known)
         tx.exec(update_unclear, asked.payment_id, next_look(p, a));
+    else if (before != payment_state::succeeded && !admit_mode(tx, p, a))
+        tx.exec(update_answered, asked.payment_id, nullptr, to_string(payment_state::failed), a.object_id, "",
+            "", "test_mode");
     else if (now != payment_state::succeeded) {
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
         tx.exec(update_answered, asked.payment_id, is_over ? std::nullopt : next_look(p, a), to_string(now),

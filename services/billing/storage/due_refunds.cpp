@@ -1,6 +1,7 @@
 #include "domain/patience.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
+#include "storage/missing_receipts.hpp"
 #include "storage/orders.hpp"
 #include "storage/provider_accounts.hpp"
 #include "storage/refunds.hpp"
@@ -96,6 +97,7 @@ void note_answer(db::transaction& tx, const due_refund& r, const refund_answer& 
         return;
     book(tx, {r.request.payment.order_id, r.account.seller_id}, r.account.provider,
         returned(id, r.request.amount));
+    track_receipt(tx, {id, r.request.payment.payment_id, a.object_id, r.request.amount, a.receipt});
     tell_of_refund(tx, id);
 }
 

@@ -12,7 +12,7 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(order, (),
     (order_id, number, seller_id, product_id, user_id, email, title, created_at, expires_at, paid_at,
-        begins_at, ends_at, holds_places, quantity, returned, withheld, came_by))
+        begins_at, ends_at, holds_places, quantity, returned, withheld, came_by, is_test))
 
 namespace {
 

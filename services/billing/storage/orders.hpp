@@ -47,6 +47,7 @@ struct order
     int returned = 0;                   // pieces that were given back one by one
     std::int64_t withheld = 0;          // parts of their price that the seller has kept
     std::string came_by{};              // the word of ?from=; empty: none
+    bool is_test = false;               // paid with test money or, while unpaid, last sent to a test account
 
     bool is_free() const { return full_price.parts == 0 && !is_given; } // by its price, not by a code
 };

@@ -15,8 +15,8 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(
-    payment, (), (payment_id, order_id, provider, pay_url, pay_text, detail, created_at, succeeded_at))
+BOOST_DESCRIBE_STRUCT(payment, (),
+    (payment_id, order_id, provider, pay_url, pay_text, detail, created_at, succeeded_at, is_test))
 
 namespace {
 
@@ -24,15 +24,23 @@ using texts::say;
 
 constexpr db::statement select_ways{"billing.ways_to_pay",
     "select provider from billing.provider_accounts where seller_id = $1 and is_on and $2 = any (currencies)"
-    " order by created_at, account_id"};
+    " and (not is_test or billing.may_pay_in_test_mode($3, seller_id)) order by created_at, account_id"};
+
+constexpr db::statement select_test_providers{"billing.test_providers",
+    "select provider from billing.provider_accounts where seller_id = $1 and is_test"};
+
+constexpr db::statement mark_test_order{
+    "billing.mark_test_order", "update billing.orders set is_test = $2 where order_id = $1"};
 
 constexpr db::statement select_way{"billing.way_to_pay",
-    "select account_id, now() + waits as until from billing.provider_accounts"
-    " where seller_id = $1 and is_on and $2 = any (currencies) and provider = $3"};
+    "select account_id, is_test, now() + waits as until from billing.provider_accounts"
+    " where seller_id = $1 and is_on and $2 = any (currencies) and provider = $3"
+    " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
 constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('wanted', 'asked', 'open')
+      and p.is_test = a.is_test
     order by p.created_at desc limit 1)"};
 
 constexpr db::statement choose_again{"billing.choose_payment_again", R"(
@@ -42,20 +50,22 @@ constexpr db::statement choose_again{"billing.choose_payment_again", R"(
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
 // when it is due, 3 seconds later.
 constexpr db::statement insert_payment{"billing.want_payment",
-    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at)"
-    " values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds')"};
+    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test)"
+    " values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds', $7)"};
 
 // One statement, because the buyer holds a promo code's lock that other buyers wait for.
 constexpr db::statement insert_first_payment{"billing.want_first_payment", R"(
     with wanted as (
-      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at)
-      select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds'
+      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test)
+      select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds', a.is_test
       from billing.orders o join billing.provider_accounts a using (seller_id)
       where o.order_id = $2 and o.state = 'open' and a.provider = $3 and a.is_on and o.currency = any (a.currencies)
         and not (o.holds_places and a.provider = 'transfer')
+        and (not a.is_test or billing.may_pay_in_test_mode(o.user_id, a.seller_id))
       returning account_id)
-    update billing.orders set expires_at = case when holds_places then expires_at else greatest(expires_at, now() + waits) end
-    from wanted join billing.provider_accounts using (account_id) where order_id = $2)"};
+    update billing.orders set expires_at = case when holds_places then expires_at else greatest(expires_at, now() + waits) end,
+      is_test = a.is_test
+    from wanted join billing.provider_accounts a using (account_id) where order_id = $2)"};
 
 constexpr db::statement select_unsettled{"billing.longest_unsettled", R"(
     select (select coalesce(extract(epoch from now() - min(coalesce(p.asked_at, p.created_at))), 0)::int from billing.payments p
@@ -92,16 +102,23 @@ payment read_payment(const pqxx::row& r)
 
 } // namespace
 
-std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, currency c)
+std::vector<std::string> ways_to_pay(
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency c)
 {
-    return db::column<std::string>(tx.exec(select_ways, seller_id, to_string(c)), "provider");
+    return db::column<std::string>(tx.exec(select_ways, seller_id, to_string(c), buyer), "provider");
 }
 
-std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, const money& amount)
+std::vector<std::string> ways_to_pay(
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, const money& amount)
 {
-    auto out = ways_to_pay(tx, seller_id, amount.currency);
+    auto out = ways_to_pay(tx, seller_id, buyer, amount.currency);
     std::erase_if(out, [&](const std::string& provider) { return !is_within_limits(provider, amount); });
     return out;
+}
+
+std::vector<std::string> test_providers(db::transaction& tx, const base::uuid& seller_id)
+{
+    return db::column<std::string>(tx.exec(select_test_providers, seller_id), "provider");
 }
 
 bool needs_email(std::string_view provider)
@@ -115,7 +132,7 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     const auto missing = lacking(tx, o);
     if (missing.parts <= 0)
         throw wrong("way", say("Nothing is to be paid for this order."));
-    const auto found = tx.exec(select_way, o.seller_id, to_string(missing.currency), way);
+    const auto found = tx.exec(select_way, o.seller_id, to_string(missing.currency), way, o.user_id);
     if (found.empty())
         throw wrong("way", say("The seller does not take money this way."));
     if (o.holds_places && is_slow(way))
@@ -124,6 +141,9 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     if (!is_within_limits(way, missing))
         throw wrong("way", say("{amount} can't be paid this way."), {{"amount", in_a_text(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");
+    const bool is_test = db::get<bool>(found[0], "is_test");
+    if (is_test != o.is_test)
+        tx.exec(mark_test_order, order_id, is_test);
     wait_until(tx, order_id, db::get<base::time_point>(found[0], "until"));
     if (const auto waits = tx.exec(select_waiting, order_id, account_id, missing.parts); !waits.empty()) {
         // Skips a locked payment: a worker that holds it may be waiting for this order's lock.
@@ -133,7 +153,7 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     must_have_room_for_payment(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,
-        base::new_uuid());
+        base::new_uuid(), is_test);
     return read_payment(tx.exec(select_payment, id)[0]);
 }
 

@@ -32,12 +32,19 @@ struct payment
     std::string detail;
     base::time_point created_at{};
     std::optional<base::time_point> succeeded_at{};
+    bool is_test = false;
 };
 
-// The providers through which a seller accepts this currency: "yookassa", "transfer".
-std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, currency c);
+// The providers through which a seller accepts this currency from `buyer`: "yookassa", "transfer". Accounts
+// in test mode are left out, except for the seller's staff. `buyer` is nil for a visitor who is not signed in.
+std::vector<std::string> ways_to_pay(
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency c);
 // Of those, the providers that take this amount (domain/limits.hpp).
-std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, const money& amount);
+std::vector<std::string> ways_to_pay(
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, const money& amount);
+
+// The seller's providers that are in test mode.
+std::vector<std::string> test_providers(db::transaction& tx, const base::uuid& seller_id);
 
 bool needs_email(std::string_view provider); // the provider e-mails the receipt to the buyer
 
@@ -80,6 +87,7 @@ struct due_payment
     provider_account account;
     payment_request request;
     int looks = 0; // calls to the provider since its last notice
+    bool is_test = false;
 };
 // Leases the payments that are due. No other worker takes them for 45 seconds, or until note_answer().
 std::vector<due_payment> take_due_payments(db::transaction& tx, const base::keyring& keys, int most);

@@ -159,7 +159,7 @@ void apply_code(db::transaction& tx, const order_wish& w, quote& price)
 quote open_amount_of(db::transaction& tx, const order_wish& w, const product_offer& offer)
 {
     const auto amount = w.expected.value_or(money{0, w.currency});
-    const auto ways = ways_to_pay(tx, offer.seller_id, amount);
+    const auto ways = ways_to_pay(tx, offer.seller_id, w.user_id, amount);
     quote out{std::nullopt, amount, amount};
     if (amount.parts <= 0 || amount.parts > most_open_amount(amount.currency).parts ||
         std::ranges::count(ways, w.way) == 0)

@@ -13,7 +13,8 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, notice_token))
+BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, notice_token, checked_at))
+BOOST_DESCRIBE_STRUCT(account_mode, (), (is_test, issues_receipts))
 BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_on, trouble, checked_at))
 
 namespace {
@@ -29,11 +30,15 @@ constexpr db::statement select_account_by_token{"billing.account_by_token",
 
 constexpr db::statement upsert_account{"billing.save_account", R"(
     insert into billing.provider_accounts
-      (account_id, seller_id, provider, is_on, settings, currencies, waits, secret_box, notice_token, notice_secret_box)
-    values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9, $10)
+      (account_id, seller_id, provider, is_on, settings, currencies, waits, secret_box, notice_token, notice_secret_box,
+        is_test, issues_receipts)
+    values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9, $10, $11, $12)
     on conflict (seller_id, provider) do update set is_on = excluded.is_on, settings = excluded.settings,
       currencies = excluded.currencies, waits = excluded.waits, secret_box = excluded.secret_box, checked_at = now(), trouble = '',
-      notice_secret_box = excluded.notice_secret_box)"};
+      notice_secret_box = excluded.notice_secret_box, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts)"};
+
+constexpr db::statement update_mode{"billing.save_account_mode",
+    "update billing.provider_accounts set is_test = $3, issues_receipts = $4 where account_id = $1 and checked_at = $2"};
 
 constexpr db::statement update_is_on{"billing.switch_account",
     "update billing.provider_accounts set is_on = $2 where account_id = $1 returning seller_id, provider"};
@@ -85,6 +90,7 @@ std::string shown_at(db::transaction& tx, const base::uuid& seller_id, const std
 provider_account read_account(const pqxx::row& r, const base::keyring& keys)
 {
     auto out = db::read<provider_account>(r);
+    out.mode = db::read<account_mode>(r);
     out.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
     const auto row = row_of(out.seller_id, out.provider);
     out.secret = opened_secret(r, "secret_box", row, keys);
@@ -97,6 +103,7 @@ std::vector<seller_account> accounts_of(db::transaction& tx, const base::uuid& s
     std::vector<seller_account> out;
     for (const auto& r : tx.exec(select_accounts, seller_id)) {
         auto a = db::read<seller_account>(r);
+        a.mode = db::read<account_mode>(r);
         a.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
         for (const auto& word : db::get<std::vector<std::string>>(r, "currencies"))
             a.currencies.push_back(parse_currency(word).value());
@@ -149,7 +156,7 @@ void save_account(
     };
     tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_on, a.settings.dump(), currencies,
         t.waits.count(), sealed("secret_box", a.secret), a.notice_token,
-        sealed("notice_secret_box", a.notice_secret));
+        sealed("notice_secret_box", a.notice_secret), a.mode.is_test, a.mode.issues_receipts);
     site::write_audit(tx, service, by, "payment_account.save", account_target(tx, a.seller_id, a.provider),
         nullptr, {{"settings", a.settings}, {"currencies", currencies}, {"is_on", t.is_on}});
 }
@@ -171,6 +178,12 @@ std::optional<provider_account> find_account(
     if (found.empty())
         return std::nullopt;
     return read_account(found[0], keys);
+}
+
+void save_mode(db::transaction& tx, const provider_account& a, const account_mode& mode)
+{
+    if (mode != a.mode)
+        tx.exec(update_mode, a.account_id, a.checked_at, mode.is_test, mode.issues_receipts);
 }
 
 void note_trouble(db::transaction& tx, const base::uuid& account_id, const std::string& trouble)

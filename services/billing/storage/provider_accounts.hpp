@@ -50,6 +50,7 @@ struct seller_account
     std::string trouble;     // the provider's error; empty: none
     std::optional<base::time_point> checked_at{};  // when the account last passed the test
     std::optional<base::time_point> compared_at{}; // with the provider's own list; nothing: not yet
+    account_mode mode{};
 };
 std::vector<seller_account> accounts_of(db::transaction& tx, const base::uuid& seller_id);
 
@@ -76,6 +77,9 @@ void switch_account(db::transaction& tx, const site::actor& by, const base::uuid
 // Finds the account by the provider and token in a notice's URL.
 std::optional<provider_account> find_account(
     db::transaction& tx, const base::keyring& keys, std::string_view provider, std::string_view notice_token);
+
+// Stores what the provider now reports about `a`, unless the seller has saved other keys since `a` was read.
+void save_mode(db::transaction& tx, const provider_account& a, const account_mode& mode);
 
 // Records that the provider rejects the account's keys; an empty `trouble` records that they work again.
 void note_trouble(db::transaction& tx, const base::uuid& account_id, const std::string& trouble);

@@ -28,7 +28,7 @@ constexpr db::statement delete_how{
 
 // Here and below: a person is told only while they work in the shop.
 constexpr db::statement select_told_of_order{"billing.who_hears_of_order", R"(
-    select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.full_price = 0 as is_free
+    select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.full_price = 0 as is_free, o.is_test
     from billing.orders o join billing.sale_notices n using (seller_id)
     join accounts.v_notice_settings s on s.user_id = n.user_id
     where o.order_id = $1 and n.how = 'each'
@@ -86,7 +86,9 @@ void tell_of_order(db::transaction& tx, const base::uuid& order_id, const events
     for (const auto& r : tx.exec(select_told_of_order, order_id)) {
         events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "sale/" + base::to_string(order_id),
-            db::get<bool>(r, "is_free") ? say("A free order") : say("An order is paid: {total}"),
+            db::get<bool>(r, "is_free")   ? say("A free order")
+            : db::get<bool>(r, "is_test") ? say("A test order is paid: {total}")
+                                          : say("An order is paid: {total}"),
             say("“{title}”, order {number}"),
             {{"total", total_of(r)},
                 {"title", with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))},

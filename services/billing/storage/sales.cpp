@@ -6,15 +6,15 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(
-    shown_entry, (), (entry_id, booking, account, provider, order_id, title, email, at, quantity, came_by))
+BOOST_DESCRIBE_STRUCT(shown_entry, (),
+    (entry_id, booking, account, provider, order_id, title, email, at, quantity, came_by, is_test))
 BOOST_DESCRIBE_STRUCT(order_source, (), (came_by, orders, earned))
 
 namespace {
 
 constexpr db::statement select_entries{"billing.entries", R"(
     select l.entry_id, l.booking, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
-      l.order_id, o.number, o.title, o.email, l.at, o.quantity, o.came_by
+      l.order_id, o.number, o.title, o.email, l.at, o.quantity, o.came_by, o.is_test
     from billing.ledger l join billing.orders o using (order_id)
     where l.seller_id = $1 and l.at >= $2 and l.at < $3 and ($4 = '' or l.account = $4)
       and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)

@@ -40,6 +40,7 @@ struct shown_entry
     base::time_point at{};
     int quantity = 1; // of the order, as the next
     std::string came_by{};
+    bool is_test = false; // the order
 };
 // The newest first; `below`: only entries with a smaller entry_id.
 std::vector<shown_entry> entries(

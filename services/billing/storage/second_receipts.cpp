@@ -43,7 +43,7 @@ constexpr db::statement update_second_receipt{"billing.note_second_receipt", R"(
     where payment_id = $1 and state = 'due')"};
 
 constexpr db::statement select_second_receipts{"billing.second_receipts_of", R"(
-    select s.state, a.provider = 'yookassa' as is_automatic, coalesce(s.amount, m.amount) as amount, m.currency, p.happens_at
+    select s.state, a.issues_receipts as is_automatic, coalesce(s.amount, m.amount) as amount, m.currency, p.happens_at
     from billing.payments m join billing.second_receipts s using (payment_id)
     join billing.provider_accounts a using (account_id) join billing.products p using (product_id)
     where m.order_id = $1 and s.state <> 'needless' and (s.state <> 'waiting'

@@ -56,6 +56,7 @@ constexpr db::statement take_use_again{"billing.take_use_again", R"(
 constexpr db::statement update_paid{"billing.pay_order", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = b.begins_at,
       counted_from = b.counted_from, months = b.months,
+      is_test = exists (select from billing.payments p where p.order_id = $1 and p.state = 'succeeded' and p.is_test),
       ends_at = case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
         when 'forever' then null else billing.months_later(b.counted_from, b.months,
           (select time_zone from accounts.v_notice_settings where user_id = o.user_id)) end
@@ -181,6 +182,7 @@ order_paid event_of(const order& o, std::int64_t course_id)
     if (!o.code.empty())
         e.code = o.code;
     e.quantity = o.quantity;
+    e.mode = o.is_test ? "test" : "live";
     if (!o.came_by.empty())
         e.came_by = o.came_by;
     return e;

@@ -21,6 +21,7 @@ TEST_CASE("a card pays an order once, whoever looks how often, and what was boug
     const auto& asked = t.there.payments.at(object);
     CHECK(asked["receipt_was"]["tax_system_code"] == 2);
     CHECK(asked["receipt_was"]["items"][0]["vat_code"] == 1);
+    CHECK(asked["receipt_was"]["items"][0]["quantity"] == 1);
     t.look();
     CHECK(t.state(id) == "open");
     t.there.pay(object);
@@ -41,6 +42,44 @@ TEST_CASE("a self-employed seller's receipt has no tax system and no VAT", "[pay
     CHECK_FALSE(receipt.contains("tax_system_code"));
     CHECK(receipt["items"][0]["vat_code"] == 1);
     CHECK(receipt["customer"]["email"] == "buyer@example.org");
+}
+
+TEST_CASE("YooKassa gets a receipt only while it reports a cash register", "[payments][receipts]")
+{
+    till t;
+    const auto sends_receipt = [&] {
+        t.sql("update billing.payments set look_at = null");
+        t.compare_lists();
+        return t.there.payments.at(t.begin(t.order(), "yookassa"))["receipt_was"].is_object();
+    };
+    t.there.shop.erase("fiscalization_enabled");
+    CHECK_FALSE(sends_receipt());
+    t.there.shop["fiscalization"]["enabled"] = true;
+    CHECK(sends_receipt());
+    t.there.shop["fiscalization"]["enabled"] = false;
+    CHECK_FALSE(sends_receipt());
+}
+
+TEST_CASE("test money pays no order that a buyer began while the account was live", "[payments][test_mode]")
+{
+    till t;
+    const auto id = t.order();
+    const auto object = t.begin(id, "yookassa");
+    SECTION("the account is saved in test mode")
+    {
+        t.there.shop["test"] = true;
+        t.connect("yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "");
+    }
+    SECTION("only the payment says that it is a test")
+    {
+        t.there.payments.at(object)["test"] = true;
+    }
+    t.there.pay(object);
+    t.look();
+    CHECK(t.state(id) == "open");
+    CHECK(t.one("select state || ' ' || detail from billing.payments") == "failed test_mode");
+    CHECK(t.balance("provider") == "0");
+    CHECK_THROWS_AS(t.want(id, "yookassa"), site::refused);
 }
 
 TEST_CASE("Stripe: a call that answers 500 for ever makes one session and one refund", "[payments]")
@@ -329,10 +368,10 @@ TEST_CASE("an account that does not work is not kept, and the field is named", "
     };
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "wrong") == "secret");
     CHECK(
-        field_of({{"shop_id", "100500"}, {"tax_system", ""}, {"vat_code", "1"}}, "test_key") == "tax_system");
+        field_of({{"shop_id", "100500"}, {"tax_system", ""}, {"vat_code", "1"}}, "live_key") == "tax_system");
     CHECK(
-        field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "13"}}, "test_key") == "vat_code");
-    CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", ""}}, "test_key") == "vat_code");
+        field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "13"}}, "live_key") == "vat_code");
+    CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", ""}}, "live_key") == "vat_code");
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", "4"}}, "") ==
           "vat_code");
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "3"}, {"vat_code", "1"}}, "") ==
@@ -351,5 +390,5 @@ TEST_CASE("a provider's key changes over to a new SECRET_KEY", "[payments]")
     w.seller_id = t.seller;
     w.provider = "yookassa";
     CHECK(t.write([&](db::transaction& tx) { return account_to_try(tx, one, w); }).secret.expose() ==
-          "test_key");
+          "live_key");
 }

@@ -34,6 +34,8 @@ public:
     // Objects as the APIs have them, by their id.
     std::map<std::string, nlohmann::json> payments, refunds, invoices;
     std::vector<nlohmann::json> transfers;
+    nlohmann::json shop{
+        {"account_id", "100500"}, {"status", "enabled"}, {"fiscalization_enabled", true}}; // /me
     int silent_calls = 0; // so many of the next calls are done, and nobody hears of it
 
     // The buyer does.
@@ -100,6 +102,7 @@ private:
             route("GET", "/v3/payments/{id}", &played_providers::show),
             route("POST", "/v3/refunds", &played_providers::refund),
             route("GET", "/v3/refunds", &played_providers::list_refunds),
+            route("GET", "/v3/refunds/{id}", &played_providers::show_refund),
             route("POST", "/api/{method}", &played_providers::crypto)};
     }
 
@@ -128,10 +131,10 @@ private:
 
     json me(http::request& r)
     {
-        const auto right = "Basic " + base::to_base64("100500:test_key");
+        const auto right = "Basic " + base::to_base64("100500:live_key");
         if (r.headers.get("Authorization") != right)
             return {{"type", "error"}, {"code", "invalid_credentials"}, {"status", 401}};
-        return {{"account_id", "100500"}, {"status", "enabled"}};
+        return shop;
     }
     json make(http::request& r)
     {
@@ -141,7 +144,7 @@ private:
                        {"metadata", wish.at("metadata")}, {"created_at", base::to_iso8601(base::now())},
                        {"confirmation",
                            {{"type", "redirect"}, {"confirmation_url", "https://pay.test/" + id}}},
-                       {"receipt_was", wish.at("receipt")}};
+                       {"receipt_was", wish.value("receipt", json())}};
         });
     }
     json show(http::request& r)
@@ -159,6 +162,7 @@ private:
         return out;
     }
     json list(http::request& r) { return listed(payments, r, "status"); }
+    json show_refund(http::request& r) { return refunds.at(r.path_parameters.at("id")); }
     json list_refunds(http::request& r) { return listed(refunds, r, "payment_id"); }
     json refund(http::request& r)
     {
@@ -178,6 +182,8 @@ private:
             paid["refunded_amount"] = wish.at("amount");
             return refunds[id] = {{"id", id}, {"payment_id", wish.at("payment_id")}, {"status", "succeeded"},
                        {"amount", wish.at("amount")}, {"description", wish.at("description")},
+                       {"receipt_was", wish.value("receipt", json())},
+                       {"receipt_registration", paid.value("receipt_registration", json())},
                        {"created_at", base::to_iso8601(base::now())}};
         });
     }

@@ -56,7 +56,7 @@ public:
         return out;
     }
 
-    static constexpr const char* key = "sk_test_key";
+    static constexpr const char* key = "sk_live_key";
     static constexpr const char* signing_secret = "whsec_test";
 
 private:

@@ -365,7 +365,7 @@ TEST_CASE("a seller chooses each tax setting, and switches Crypto Pay on below i
     CHECK(o.post(o.author, "/money/stripe",
               {{"seller", seller}, {"secret", "pk_test_key"}, {"receipts", "nobody"}}) == 422);
     CHECK(o.post(o.author, "/money/stripe",
-              {{"seller", seller}, {"secret", "sk_test_key "}, {"receipts", "nobody"}}) == 303);
+              {{"seller", seller}, {"secret", "sk_live_key "}, {"receipts", "nobody"}}) == 303);
 
     const back_office::fields token{
         {"seller", seller}, {"secret", tests::played_providers::crypto_token}, {"receipts", "nobody"}};
@@ -639,4 +639,68 @@ TEST_CASE("a member sells in the owner's shop, and gives away only what a tick a
     CHECK(told() == "1");
     o.sql("delete from accounts.team_members");
     CHECK(told() == "1");
+}
+
+TEST_CASE("without a cash register at YooKassa the seller is reminded of each receipt", "[seller][receipts]")
+{
+    const bool is_self_employed = GENERATE(true, false);
+    back_office o;
+    o.there.shop["fiscalization_enabled"] = false;
+    o.connect("yookassa",
+        {{"shop_id", "100500"}, {"tax_system", is_self_employed ? "self_employed" : "2"}, {"vat_code", "1"}},
+        "");
+    const auto order = o.order();
+    o.there.pay(o.begin(order, "yookassa"));
+    o.look();
+    const auto path = "/orders/" + base::to_string(order);
+    CHECK(o.post(o.author, path + "/refund",
+              {{"once", back_office::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
+    o.look();
+    REQUIRE(o.there.refunds.size() == 1);
+    CHECK(o.there.refunds.begin()->second.at("receipt_was").is_null());
+    const auto page = o.shown(o.author, path);
+    for (const auto* text : {"in “My Tax”, and send it", "correct the receipt in “My Tax”"})
+        CHECK((page.find(text) != page.npos) == is_self_employed);
+    for (const auto* text : {"for the payment of 1,500", "for the refund of 500"})
+        CHECK((page.find(text) == page.npos) == is_self_employed);
+}
+
+TEST_CASE("the seller learns of a receipt that fails after the money has moved", "[seller][receipts]")
+{
+    const std::string outcome = GENERATE("succeeded", "canceled", "pending");
+    CAPTURE(outcome);
+    back_office o;
+    const auto order = o.order();
+    const auto object = o.begin(order, "yookassa");
+    o.there.payments.at(object)["receipt_registration"] = "pending";
+    o.there.pay(object);
+    o.look();
+    const auto path = "/orders/" + base::to_string(order);
+    CHECK(o.post(o.author, path + "/refund",
+              {{"once", back_office::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
+    o.look();
+    const auto pending = [&] {
+        return o.one("select count(*) from billing.missing_receipts where status = 'pending'");
+    };
+    REQUIRE(pending() == "2");
+    CHECK(o.shown(o.author, path).find("could not register") == std::string::npos);
+
+    // One worker crashes after it has taken the checks, and the calls of the next one fail.
+    const std::string hurry = "update billing.missing_receipts set check_at = now()";
+    o.sql(hurry);
+    CHECK(o.write([&](db::transaction& tx) { return take_receipt_checks(tx, o.keys, 10); }).size() == 2);
+    o.sql(hurry);
+    o.there.silent_calls = 2;
+    o.until([&] { return o.there.silent_calls == 0; });
+    CHECK(pending() == "2");
+
+    o.there.payments.at(object)["receipt_registration"] = outcome;
+    o.there.refunds.begin()->second["receipt_registration"] = outcome;
+    o.sql(hurry + (outcome == "pending" ? ", since = now() - interval '73 hours'" : ""));
+    o.until([&] { return pending() == "0"; });
+    const auto page = o.shown(o.author, path);
+    for (const auto* text : {"could not register", "for the payment of 1,500", "for the refund of 500"})
+        CHECK((page.find(text) == page.npos) == (outcome == "succeeded"));
+    CHECK(o.one("select count(*) from billing.v_today where kind = 'failed_receipts'") ==
+          (outcome == "succeeded" ? "0" : "2"));
 }

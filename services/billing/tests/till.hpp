@@ -60,7 +60,7 @@ public:
             co_await server.start();
         });
         gateway.leads_to(server);
-        connect("yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "test_key");
+        connect("yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "live_key");
         connect("crypto_pay", {{"receipts", "nobody"}}, played_providers::crypto_token);
         connect("transfer", {{"details", "Card 2200 0000 0000 0000"}, {"receipts", "seller"}}, "");
     }

@@ -18,8 +18,7 @@ json rub(const std::string& value)
 json receipt_over(const std::string& sum)
 {
     return {{"customer", {{"email", "ann@example.org"}}}, {"tax_system_code", 2},
-        {"items",
-            {{{"description", "Course"}, {"quantity", "1.00"}, {"amount", rub(sum)}, {"vat_code", 1}}}}};
+        {"items", {{{"description", "Course"}, {"quantity", 1}, {"amount", rub(sum)}, {"vat_code", 1}}}}};
 }
 
 json wish(const std::string& sum = "1500.00")
@@ -50,7 +49,7 @@ struct selling : playing
         const std::string& key = base::to_hex(base::random_bytes(8)))
     {
         return send(method, "/yookassa/v3/" + path, body.is_null() ? std::string() : body.dump(),
-            {{"Authorization", "Basic " + base::to_base64("100500:test_sandbox-shop-key")},
+            {{"Authorization", "Basic " + base::to_base64("100500:live_sandbox-shop-key")},
                 {"Idempotence-Key", key}, {"Content-Type", "application/json"}});
     }
     std::string paid(const json& what = wish())

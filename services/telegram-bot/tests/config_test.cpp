@@ -54,6 +54,12 @@ TEST_CASE("it runs without a bot, for letters alone")
               .empty());
 }
 
+TEST_CASE("a token for Telegram's test environment is refused")
+{
+    const auto told = faults({{"TELEGRAM_BOT_TOKEN", "1:aaaa/test"}});
+    CHECK(told.find("TELEGRAM_BOT_TOKEN: a number, a colon") != std::string::npos);
+}
+
 TEST_CASE("all faults are named at once")
 {
     const auto told = faults({{"TELEGRAM_BOT_TOKEN", "1:aaaa"}, {"TELEGRAM_BOT_VIDEO_TOKEN", "1:aaaa"},

@@ -29,10 +29,10 @@ nlohmann::json json_of(const order& o)
     return {{"order_id", json_of(o.order_id)}, {"number", o.number}, {"seller_id", json_of(o.seller_id)},
         {"product_id", json_of(o.product_id)}, {"user_id", json_of(o.user_id)}, {"email", o.email},
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
-        {"state", json_of(o.state)}, {"is_given", o.is_given}, {"created_at", json_of(o.created_at)},
-        {"paid_at", json_of(o.paid_at)}, {"ends_at", json_of(o.ends_at)},
-        {"opens", std::string(to_string(o.opens))}, {"quantity", o.quantity}, {"returned", o.returned},
-        {"came_by", json_or_null(o.came_by)}};
+        {"state", json_of(o.state)}, {"is_given", o.is_given}, {"is_test", o.is_test},
+        {"created_at", json_of(o.created_at)}, {"paid_at", json_of(o.paid_at)},
+        {"ends_at", json_of(o.ends_at)}, {"opens", std::string(to_string(o.opens))}, {"quantity", o.quantity},
+        {"returned", o.returned}, {"came_by", json_or_null(o.came_by)}};
 }
 
 money money_in(site::body_reader& body)

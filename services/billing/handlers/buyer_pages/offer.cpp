@@ -154,6 +154,20 @@ std::string said_way(const site::page_words& words, std::string_view provider)
     return words.text(say("By bank transfer"));
 }
 
+std::string said_way(
+    const site::page_words& words, std::string_view provider, const std::vector<std::string>& in_test_mode)
+{
+    auto way = said_way(words, provider);
+    if (std::ranges::count(in_test_mode, provider) == 0)
+        return way;
+    return words.text(say("{way}. Test mode: only staff see this payment method."), {{"way", way}});
+}
+
+std::string with_test_mark(const site::page_words& words, const std::string& text, bool is_test)
+{
+    return is_test ? words.text(say("{text} (test)"), {{"text", text}}) : text;
+}
+
 std::vector<std::string> lines_of(const std::string& text)
 {
     std::vector<std::string> out;
@@ -198,7 +212,7 @@ std::vector<offered_way> offered_ways(db::transaction& tx, const base::uuid& sel
             return {{{}, price}};
         if (is_in_app(who) && price.currency != currency::stars)
             continue;
-        for (const auto& provider : ways_to_pay(tx, seller_id, price))
+        for (const auto& provider : ways_to_pay(tx, seller_id, who.user_id, price))
             if (!runs_out || !is_slow(provider))
                 out.push_back({provider, price});
     }

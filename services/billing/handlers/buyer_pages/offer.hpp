@@ -46,6 +46,11 @@ nlohmann::json ways_to_goods(const std::vector<shown_part>& parts);
 
 // "By card or SBP, at YooKassa"
 std::string said_way(const site::page_words& words, std::string_view provider);
+// The same, with a warning if the provider is one of `in_test_mode`.
+std::string said_way(
+    const site::page_words& words, std::string_view provider, const std::vector<std::string>& in_test_mode);
+// "paid", or "paid (test)".
+std::string with_test_mark(const site::page_words& words, const std::string& text, bool is_test);
 
 std::vector<std::string> lines_of(const std::string& text); // without empty ones
 

@@ -62,7 +62,8 @@ struct purchase_view
     std::optional<seller> sold_by;
     bool is_had = false; // the buyer owns the same through another order
     std::optional<missing_enrolment> to_enrol;
-    std::vector<waiting_wish> wishes; // for the same product
+    std::vector<waiting_wish> wishes;      // for the same product
+    std::vector<std::string> in_test_mode; // providers; read for staff only
 
     bool has_open_amount() const { return what && what->has_open_amount; }
     purchase_stage stage() const
@@ -100,7 +101,9 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
     out.refunds = refunds_of(tx, order_id);
     const bool is_allowed = !is_in_app(who) || out.order.total.currency == currency::stars;
     if (out.order.state == order_state::open && is_allowed)
-        out.ways = ways_to_pay(tx, out.order.seller_id, out.left);
+        out.ways = ways_to_pay(tx, out.order.seller_id, who.user_id, out.left);
+    if (!who.roles.empty())
+        out.in_test_mode = test_providers(tx, out.order.seller_id);
     if (out.order.holds_places)
         std::erase_if(out.ways, is_slow);
     out.in_other_currencies = other_ways(tx, out.order, who);
@@ -296,10 +299,10 @@ nlohmann::json buttons_to_pay(const site::page_words& words, const purchase_view
     }
     auto out = nlohmann::json::array();
     for (const auto& way : ways)
-        out.push_back(
-            {{"way", way}, {"how", said_way(words, way)}, {"sum", shown(v.left, words.language())}});
+        out.push_back({{"way", way}, {"how", said_way(words, way, v.in_test_mode)},
+            {"sum", shown(v.left, words.language())}});
     for (const auto& other : v.in_other_currencies)
-        out.push_back({{"way", other.way.key()}, {"how", said_way(words, other.way.provider)},
+        out.push_back({{"way", other.way.key()}, {"how", said_way(words, other.way.provider, v.in_test_mode)},
             {"sum", shown(other.way.price, words.language())}});
     return out;
 }
@@ -328,8 +331,8 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
     nlohmann::json data{{"title", with_quantity(v.order.title, v.order.quantity)}, {"heading", said.heading},
         {"sentence", said.sentence}, {"path", path}, {"number", std::to_string(v.order.number)},
         {"left", shown(v.left, words.language())}, {"price", said_price(words, v.order.total)},
-        {"waits", waits(stage)}, {"is_open", stage == purchase_stage::opened},
-        {"is_given", v.order.is_given}};
+        {"waits", waits(stage)}, {"is_open", stage == purchase_stage::opened}, {"is_given", v.order.is_given},
+        {"is_test", v.order.is_test}};
     if (stage == purchase_stage::to_pay) {
         const auto& p = v.payments.front();
         data["pay_url"] = p.pay_url;
@@ -418,7 +421,8 @@ nlohmann::json purchase_row(const site::page_words& words, const order& o, bool 
     const auto path = path_of_purchase(o.order_id);
     return {{"path", path}, {"title", with_quantity(o.title, o.quantity)},
         {"price", o.is_given ? words.text(say("a gift")) : said_price(words, o.total)},
-        {"state", said_state(words, o)}, {"to_pay", o.state == order_state::open},
+        {"state", with_test_mark(words, said_state(words, o), o.is_test)},
+        {"to_pay", o.state == order_state::open},
         {"renew", can_renew ? "/shop/" + base::to_string(o.product_id) : std::string()},
         {"receipt", o.paid_at && o.total.parts > 0 ? path + "/receipt" : std::string()}};
 }

@@ -95,6 +95,7 @@ pdf::sheet written_receipt(const site::page_words& words, const receipt_facts& f
     const auto& o = f.order;
     pdf::sheet out;
     out.heading = words.text(say("Receipt for order {number}"), {{"number", std::to_string(o.number)}});
+    out.heading = with_test_mark(words, out.heading, o.is_test);
     out.below_heading = words.day(*o.paid_at);
     const auto add = [&](std::string_view name, std::string value) {
         if (!value.empty())

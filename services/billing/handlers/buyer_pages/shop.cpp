@@ -167,6 +167,7 @@ struct product_view
     product_story story;
     std::optional<base::time_point> renews_until{};
     std::vector<offered_way> ways;
+    std::vector<std::string> in_test_mode; // providers
     std::optional<order_refusal> refusal;
     bool is_off_sale = false; // for this visitor
     bool has_code = false;    // a valid promo code is applied
@@ -231,7 +232,7 @@ money named_amount(db::transaction& tx, const base::uuid& seller_id, const std::
     const visitor& who)
 {
     const auto amount = site::typed_money(typed, c, "amount").amount;
-    const auto ways = ways_to_pay(tx, seller_id, c);
+    const auto ways = ways_to_pay(tx, seller_id, who.user_id, c);
     if (ways.empty() || (is_in_app(who) && c != currency::stars))
         throw site::wrong("amount", say("The seller does not take money this way."));
     const amount_limits widest{{1, c}, most_open_amount(c)};
@@ -278,6 +279,8 @@ product_view read_product_view(
     out.sold_by = find_seller(tx, out.what.seller_id);
     out.terms = terms_of(tx, out.what.seller_id);
     out.story = story_of(tx, product_id);
+    if (sees_drafts(who, out.what))
+        out.in_test_mode = test_providers(tx, out.what.seller_id);
     if (!who.user_id.is_nil())
         out.renews_until = end_after_renewal(tx, who.user_id, product_id);
     out.refusal = typed.refusal;
@@ -377,7 +380,7 @@ nlohmann::json ways_for_page(const site::page_words& words, const product_view& 
                 {"take", words.text(v.limit.is_free_place ? say("Take a place") : say("Get it for free"))},
                 {"button", said_button(words, w)},
                 {"sign_in", "/login?next=" + base::percent_encode(path_with(v.what.product_id, typed))},
-                {"how", w.provider.empty() ? std::string() : said_way(words, w.provider)}});
+                {"how", w.provider.empty() ? std::string() : said_way(words, w.provider, v.in_test_mode)}});
     }
     return out;
 }

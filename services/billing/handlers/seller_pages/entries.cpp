@@ -1,3 +1,4 @@
+#include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/sales.hpp"
@@ -137,8 +138,8 @@ async::task<http::response> ledger_entries(const context& d, http::request& requ
         data["totals"].push_back(words.sum(seen_from(m, account)));
     for (const auto& r : rows) {
         nlohmann::json one{{"when", words.moment(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"what", booking_name(words, r.booking)}, {"number", r.order_number},
-            {"path", path_of_order(r.order_id)}, {"title", r.title},
+            {"what", with_test_mark(words, booking_name(words, r.booking), r.is_test)},
+            {"number", r.order_number}, {"path", path_of_order(r.order_id)}, {"title", r.title},
             {"total", words.sum(seen_from(r.amount, account))}};
         for (const auto& [key, name] : account_names)
             if (key == r.account)
@@ -179,8 +180,8 @@ async::task<http::response> ledger_csv(const context& d, http::request& request,
             const auto amount =
                 for_spreadsheet({is_in ? r.amount.parts : -r.amount.parts, r.amount.currency}, words);
             out.rows += csv.row({site::clock_of(r.at, words.seen_by), std::to_string(r.order_number), r.title,
-                r.email, booking_name(words, r.booking), words.provider(r.provider),
-                is_in ? amount : std::string(), is_in ? std::string() : amount,
+                r.email, with_test_mark(words, booking_name(words, r.booking), r.is_test),
+                words.provider(r.provider), is_in ? amount : std::string(), is_in ? std::string() : amount,
                 std::string(to_string(r.amount.currency)), std::to_string(r.quantity), r.came_by});
         }
         out.is_last = rows.size() < static_cast<std::size_t>(entries_of_piece);

@@ -1,3 +1,4 @@
+#include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/differences.hpp"
@@ -55,10 +56,10 @@ std::string said_account_state(const shop_words& words, const seller_account* a)
     if (a == nullptr)
         return words.text(say("not set up"));
     if (!a->is_on)
-        return words.text(say("is off"));
+        return with_test_mark(words, words.text(say("is off")), a->mode.is_test);
     if (!a->trouble.empty())
         return words.text(say("refuses the keys: {why}"), {{"why", a->trouble}});
-    return words.text(say("works"));
+    return words.text(a->mode.is_test ? say("test mode: for staff only") : say("works"));
 }
 
 } // namespace
@@ -92,8 +93,8 @@ async::task<http::response> money_page(const context& d, http::request& request,
             compared_at = std::max(compared_at.value_or(*a->compared_at), *a->compared_at);
         data["providers"].push_back(
             {{"name", words.provider(p->name())}, {"state_word", said_account_state(words, a)},
-                {"works", a != nullptr && a->is_on && a->trouble.empty()}, {"is_there", a != nullptr},
-                {"is_first", accounts.empty() && data["providers"].empty()},
+                {"works", a != nullptr && a->is_on && a->trouble.empty() && !a->mode.is_test},
+                {"is_there", a != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
                 {"path", std::string(sales_path) + "/money/" + std::string(p->name()) +
                              "?seller=" + data["seller"].get<std::string>()}});
     }

@@ -6,6 +6,7 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/disputes.hpp"
 #include "storage/double_purchases.hpp"
+#include "storage/missing_receipts.hpp"
 #include "storage/openings.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
@@ -35,6 +36,7 @@ struct whole_order
     money missing;
     std::vector<double_purchase> doubles;
     std::vector<second_receipt> prepayments;
+    std::vector<fiscal_receipt> missing_receipts;
     bool has_buyer_left = false;
     std::optional<missing_enrolment> to_enrol;
     bool is_self_employed = false; // the seller
@@ -76,6 +78,7 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     if (!holds(who, shop, right::owner)) // taxes are the owner's matter
         return out;
     out.prepayments = second_receipts_of(tx, order_id);
+    out.missing_receipts = missing_receipts_of(tx, order_id);
     const auto terms = terms_of(tx, out.order.seller_id);
     out.is_self_employed =
         (terms && terms->kind == "self_employed") || is_self_employed(accounts_of(tx, out.order.seller_id));
@@ -98,7 +101,7 @@ struct order_writer : shop_words
         add(o.created_at, o.is_given ? text(say("Given by hand"))
                                      : text(say("Ordered for {total}"), {{"total", sum(o.total)}}));
         for (const auto& p : w.payments) {
-            const auto way = provider(p.provider);
+            const auto way = with_test_mark(*this, provider(p.provider), p.is_test);
             add(p.created_at, text(say("Went to pay: {way}"), {{"way", way}}));
             add(p.succeeded_at, text(say("Paid {total}: {way}"), {{"total", sum(p.amount)}, {"way", way}}));
         }
@@ -188,20 +191,34 @@ struct order_writer : shop_words
             values);
     }
 
-    // Only YooKassa sends a self-employed seller's receipts to the tax office.
+    std::string missing_receipt_text(const fiscal_receipt& r) const
+    {
+        const auto reason = r.status == receipt_status::canceled
+                                ? say("YooKassa could not register the receipt.")
+                                : say("Receipts are turned off in your YooKassa shop.");
+        const auto remedy = r.is_of_refund() ? say("Issue the receipt for the refund of {total} yourself.")
+                                             : say("Issue the receipt for the payment of {total} yourself.");
+        return text(reason) + " " + text(remedy, {{"total", sum(r.amount)}});
+    }
+
+    // No provider sends a self-employed seller's receipts to the tax office. The reminders also appear for a test
+    // order, which is a rehearsal; its page says that no receipt is due.
     nlohmann::json receipt_reminders(const whole_order& w) const
     {
         auto out = nlohmann::json::array();
         for (const auto& r : w.prepayments)
             out.push_back(said_prepayment(r));
+        for (const auto& r : w.missing_receipts)
+            if (r.status == receipt_status::canceled || !w.is_self_employed)
+                out.push_back(missing_receipt_text(r));
         if (!w.is_self_employed)
             return out;
         for (const auto& p : w.payments)
-            if (p.state == payment_state::succeeded && p.provider != "yookassa")
+            if (p.state == payment_state::succeeded)
                 out.push_back(text(say("Issue a receipt for {total} in “My Tax”, and send it to the buyer."),
                     {{"total", sum(p.amount)}}));
         for (const auto& r : w.refunds)
-            if (r.state == refund_state::returned && r.provider != "yookassa")
+            if (r.state == refund_state::returned)
                 out.push_back(text(
                     say("{total} went back: correct the receipt in “My Tax”."), {{"total", sum(r.amount)}}));
         return out;
@@ -280,9 +297,10 @@ async::task<http::response> show_order(
     const auto seller = "?seller=" + base::to_string(o.seller_id);
 
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
-        {"number", std::to_string(o.number)}, {"state_word", words.text(state_name(o))}, {"email", o.email},
+        {"number", std::to_string(o.number)},
+        {"state_word", with_test_mark(words, words.text(state_name(o)), o.is_test)}, {"email", o.email},
         {"has_left", w.has_buyer_left}, {"order_title", with_quantity(o.title, o.quantity)},
-        {"came_by", o.came_by}, {"returned", said_returned(words, o)},
+        {"came_by", o.came_by}, {"is_test", o.is_test}, {"returned", said_returned(words, o)},
         {"product_path", path_of_offer(o.product_id)}, {"code", o.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller},
         {"entries_path",

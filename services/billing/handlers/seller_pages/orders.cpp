@@ -1,6 +1,7 @@
 #include "storage/orders.hpp"
 #include "domain/input_checks.hpp"
 #include "domain/pieces.hpp"
+#include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/order.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -82,8 +83,9 @@ async::task<http::response> show_orders(const context& d, const visitor& who, or
         data["orders"].push_back({{"number", o.number}, {"path", path_of_order(o.order_id)},
             {"title", with_quantity(o.title, o.quantity)}, {"email", o.email},
             {"total", o.full_price.parts == 0 ? std::string() : words.sum(o.total)},
-            {"state_word", words.text(state_name(o))}, {"is_open", o.state == order_state::paid},
-            {"when", words.moment(o.created_at)}, {"when_exactly", base::to_iso8601(o.created_at)}});
+            {"state_word", with_test_mark(words, words.text(state_name(o)), o.is_test)},
+            {"is_open", o.state == order_state::paid}, {"when", words.moment(o.created_at)},
+            {"when_exactly", base::to_iso8601(o.created_at)}});
     if (more)
         data["older"] = std::string(sales_path) + "/orders" + seller + text +
                         (wish.state.empty() ? "" : "&state=" + wish.state) +

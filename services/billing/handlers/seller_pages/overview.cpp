@@ -191,8 +191,10 @@ struct overview_writer : shop_words
                         {"number", std::to_string(twice.number)}}),
                 twice.email + " · " + twice.title, path_of_order(twice.order_id), say("Send it back"));
         for (const auto& a : o.accounts)
-            if (o.shops.is_owner() && a.is_on && !a.trouble.empty())
-                add(text(say("{provider} refuses your keys"), {{"provider", provider(a.provider)}}),
+            if (o.shops.is_owner() && a.is_on && (!a.trouble.empty() || a.mode.is_test))
+                add(text(a.trouble.empty() ? say("{provider} has test keys, so buyers cannot pay this way")
+                                           : say("{provider} refuses your keys"),
+                        {{"provider", provider(a.provider)}}),
                     a.trouble,
                     std::string(sales_path) + "/money/" + a.provider +
                         "?seller=" + base::to_string(o.shops.now().seller_id),

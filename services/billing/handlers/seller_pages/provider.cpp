@@ -1,4 +1,5 @@
 #include "domain/input_checks.hpp"
+#include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -48,7 +49,7 @@ provider_form form_of(std::string_view provider)
     static const choices tax_systems{{"1", say("general")}, {"2", say("simplified, of income")},
         {"3", say("simplified, of income less expenses")}, {"4", say("on imputed income")},
         {"5", say("agricultural")}, {"6", say("patent")},
-        {"self_employed", say("self-employed: receipts in “My Tax”")}};
+        {"self_employed", say("self-employed: I issue receipts in “My Tax”")}};
     static const choices vat_codes{{"1", say("without VAT")}, {"2", "0 %"}, {"3", "10 %"}, {"4", "20 %"},
         {"11", "22 %"}, {"7", "5 %"}, {"8", "7 %"}, {"5", "10/110"}, {"6", "20/120"}, {"12", "22/122"},
         {"9", "5/105"}, {"10", "7/107"}};
@@ -59,10 +60,9 @@ provider_form form_of(std::string_view provider)
         return {
             {{"shop_id", say("Shop id")},
                 {"tax_system", say("Tax system"), tax_systems, false,
-                    say("Self-employed? Switch on receipts for the self-employed in your YooKassa account, and check the first receipt in “My Tax”. If the receipt is not there, you have to issue receipts yourself.")},
+                    say("YooKassa no longer issues receipts for the self-employed. Issue them yourself in “My Tax”: the page of each order reminds you.")},
                 {"vat_code", say("VAT on the receipt"), vat_codes}},
-            say("Secret key"),
-            say("Both are in your YooKassa account, below “Integration”, “API keys”. YooKassa sends buyers their receipts."),
+            say("Secret key"), say("Both are in your YooKassa account, below “Integration”, “API keys”."),
             say("Enter it in your YooKassa account, below “Integration”, “HTTP notifications”: payments are noticed within a second then.")};
     if (provider == "stripe")
         return {{issued}, say("Secret key"),
@@ -98,15 +98,29 @@ std::optional<seller_account> account_named(
     return found == all.end() ? std::nullopt : std::optional(*found);
 }
 
+// Public pages advertise nothing that only a test account can be paid for, so staff get the links here.
+void add_mode(nlohmann::json& data, const seller_account& a, const std::vector<product>& products)
+{
+    data["is_test"] = a.mode.is_test;
+    if (a.provider == "yookassa" && !is_self_employed({a}))
+        data[a.mode.issues_receipts ? "issues_receipts" : "issues_no_receipts"] = true;
+    for (const auto& p : products)
+        if (a.mode.is_test && p.is_offered() && !p.is_free())
+            data["test_purchases"].push_back(
+                {{"product_title", p.title}, {"product_path", path_of_product(p.product_id)}});
+}
+
 async::task<http::response> show_provider(const context& d, const visitor& who, std::string name,
     std::optional<std::string> asked, std::optional<typed_account> sent, site::fault fault)
 {
     const auto* p = d.money.find(name);
     run_shops shops;
+    std::vector<product> products;
     auto body = [&](db::transaction& tx) {
         shops = shops_of(tx, who, asked);
         if (p == nullptr || shops.none())
             throw site::not_found("There is no such provider.");
+        products = products_of(tx, shops.now().seller_id);
         return account_named(tx, shops.now().seller_id, name);
     };
     const auto a = co_await d.db.snapshot(body);
@@ -132,6 +146,8 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
     if (!form.caution.empty())
         data["caution"] = words.text(form.caution);
     data["works"] = a && a->is_on && a->trouble.empty() && fault.empty();
+    if (a)
+        add_mode(data, *a, products);
     point_out(data, fault,
         {"shop_id", "details", "secret", "notice_secret", "currencies", "tax_system", "vat_code",
             "receipts"});

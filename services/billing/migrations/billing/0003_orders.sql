@@ -44,6 +44,7 @@ create table orders (
     has_left_place boolean not null default false, -- paid, but the term has ended or the student is gone
     -- What the seller has kept of pieces that went back by the scale. The other pieces get no share of it.
     withheld bigint not null default 0 check (withheld >= 0),
+    is_test boolean not null default false, -- paid with test money, or last sent to a test account
     check (holds_use <= (code_id is not null)),
     constraint orders_returned_check check (returned between 0 and quantity)
 );

@@ -37,8 +37,21 @@ create table provider_accounts (
     compare_at timestamptz not null default now() + interval '1 hour',
     created_at timestamptz not null default now(),
     notice_secret_box bytea, -- Stripe signs its webhooks with a second secret
+    -- These two are what the provider reports when the keys are saved, and at each comparison.
+    is_test boolean not null default false,
+    issues_receipts boolean not null default false,
     unique (seller_id, provider)
 );
+
+-- The accounts that everybody may pay to. Whatever advertises a price reads this view.
+create view public_accounts as select seller_id, provider, currencies from provider_accounts where is_on and not is_test;
+
+-- Test money is free, so it is accepted only from staff who could give the product away anyway. In plpgsql, so that
+-- payments to live accounts plan none of this.
+create function may_pay_in_test_mode(person uuid, seller uuid) returns boolean language plpgsql stable as $$
+begin
+    return billing.runs_shop(person, seller, '{sales,free_access}');
+end $$;
 
 -- The row stands before the provider is asked. Whoever asks has it until `taken_until`.
 create table payments (
@@ -65,6 +78,7 @@ create table payments (
     reversal_looks int not null default 0,
     chosen_at timestamptz, -- when the buyer chose this payment again; null: never
     is_prepayment boolean not null default false, -- so says the payment's receipt
+    is_test boolean not null default false, -- stays when the account gets other keys
     unique (account_id, object_id) -- credited once
 );
 create index payments_by_order on payments (order_id);
@@ -168,6 +182,20 @@ create table second_receipts (
 create index second_receipts_that_wait on second_receipts (product_id) where state = 'waiting';
 create index second_receipts_to_look_at on second_receipts (look_at) where look_at is not null;
 create index second_receipts_by_hand on second_receipts (due_at) where state = 'by_hand';
+
+-- Payments and refunds whose fiscal receipt the provider has not registered. A row is deleted when it does.
+create table missing_receipts (
+    receipt_id uuid primary key, -- the id of the payment or of the refund
+    payment_id uuid not null references payments on delete cascade,
+    object_id text not null, -- the provider's id of the payment or of the refund
+    amount bigint not null,
+    status text not null check (status in ('pending', 'canceled', 'not_requested')),
+    since timestamptz not null default now(), -- it has this status
+    check_at timestamptz not null default now() -- while it is pending
+);
+create index missing_receipts_by_payment on missing_receipts (payment_id);
+create index missing_receipts_to_check on missing_receipts (check_at) where status = 'pending';
+create index missing_receipts_canceled on missing_receipts (since) where status = 'canceled';
 
 -- A booking is one statement, or part of one.
 create function ledger_sums_up() returns trigger language plpgsql as $$

@@ -15,8 +15,8 @@ create view judged_listings as
             when l.currency = 'XTR' and l.is_in_person then 'currency'
             when c.seller_id is null then 'seller'
             when s.needs_terms and not exists (select from seller_terms t where t.seller_id = s.seller_id) then 'terms'
-            when not exists (select from provider_accounts a
-                where a.seller_id = s.seller_id and a.is_on and (l.amount is null or l.currency = any (a.currencies))
+            when not exists (select from public_accounts a
+                where a.seller_id = s.seller_id and (l.amount is null or l.currency = any (a.currencies))
                     and not (a.provider = 'transfer' and exists (
                         select from v_goods_stocks i where i.item_id = l.item_id and i.most is not null))) then 'way_to_pay'
             else '' end as missing
@@ -57,5 +57,5 @@ end $$;
 -- The currencies in which a buyer can name an amount now.
 create view v_open_amounts as
     select distinct p.product_id as item_id, currency
-    from products p join provider_accounts a using (seller_id), unnest(a.currencies) currency
-    where p.has_open_amount and p.state = 'on_sale' and a.is_on;
+    from products p join public_accounts a using (seller_id), unnest(a.currencies) currency
+    where p.has_open_amount and p.state = 'on_sale';

@@ -21,8 +21,8 @@ create view v_star_offers as
     select c.course_id, c.module_id, c.lesson_id, p.product_id, r.amount as stars
     from products p join product_contents c using (product_id) join prices r using (product_id)
     where p.state = 'on_sale' and (p.until is null or p.until > now()) and c.item_id is null
-        and (r.amount = 0 or r.currency = 'XTR' and r.amount <= 100000 and exists (select from provider_accounts a
-            where a.seller_id = p.seller_id and a.provider = 'stars' and a.is_on and 'XTR' = any (a.currencies)));
+        and (r.amount = 0 or r.currency = 'XTR' and r.amount <= 100000 and exists (select from public_accounts a
+            where a.seller_id = p.seller_id and a.provider = 'stars' and 'XTR' = any (a.currencies)));
 
 -- A provider refuses a seller's key (libs/faults).
 create view v_faults as
@@ -40,8 +40,8 @@ create view v_buyers as
 -- sign-in page says what a person is about to buy, and must not take that from its URL.
 create view v_offers as
     select p.product_id, p.title, r.currency, r.amount
-    from products p left join prices r on r.product_id = p.product_id and (r.amount = 0 or exists (select from provider_accounts a
-        where a.seller_id = p.seller_id and a.is_on and r.currency = any (a.currencies)))
+    from products p left join prices r on r.product_id = p.product_id and (r.amount = 0 or exists (select from public_accounts a
+        where a.seller_id = p.seller_id and r.currency = any (a.currencies)))
     where p.state = 'on_sale' and (p.until is null or p.until > now());
 
 -- One row for each product and course.
@@ -72,7 +72,7 @@ create view v_orderers as
     select o.user_id, c.course_id from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
     where o.given_by is null;
 
--- A seller's people are those who hold a right in all of the seller's courses. Nobody reports the second receipts that
+-- A seller's people are those who hold a right in all of the seller's courses. Nobody reports the receipts that
 -- a seller issues by hand as done, so they stay for three days.
 create view v_today as
     select kind, array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
@@ -90,10 +90,14 @@ create view v_today as
           select 'stuck_refunds', o.seller_id, r.decided_at, '/admin/sales/orders/' || order_id, p.currency, r.amount
           from refunds r join payments p using (payment_id) join orders o using (order_id) where r.state = 'stuck'
           union all
+          select 'failed_receipts', o.seller_id, m.since, '/admin/sales/orders/' || order_id, p.currency, m.amount
+          from missing_receipts m join payments p using (payment_id) join orders o using (order_id)
+          where m.status = 'canceled' and m.since > now() - interval '3 days' and not p.is_test
+          union all
           select 'second_receipts', o.seller_id, s.due_at,
                  '/admin/sales/orders?seller=' || o.seller_id || '&q=' || s.product_id, p.currency, s.amount
           from second_receipts s join payments p using (payment_id) join orders o using (order_id)
-          where s.state = 'by_hand' and s.due_at > now() - interval '3 days') o;
+          where s.state = 'by_hand' and s.due_at > now() - interval '3 days' and not p.is_test) o;
 
 -- `total` and `revenue` are in whole units of the currency (domain/money.cpp has the decimals). `revenue` is what the
 -- seller keeps: what was paid for a paid order and has not gone back, at most its total. `courses` are all of the

@@ -58,7 +58,7 @@ session& stripe_checkout::open(session wish)
     if (wish.expires_at < wish.created_at + 30min || wish.expires_at > wish.created_at + 24h)
         throw refusal(
             400, "", "expires_at must be 30 minutes to 24 hours after the session's creation.", "expires_at");
-    wish.id = new_id("cs_test_");
+    wish.id = new_id(is_live_key(wish.account) ? "cs_live_" : "cs_test_");
     wish.url += wish.id;
     auto& out = sessions_.emplace_back(std::move(wish));
     by_id_[out.id] = &out;

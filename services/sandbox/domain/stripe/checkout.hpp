@@ -38,6 +38,11 @@ struct account
     std::string signing_secret;
 };
 
+inline bool is_live_key(std::string_view secret_key)
+{
+    return secret_key.find("_test_") == secret_key.npos;
+}
+
 using metadata = std::map<std::string, std::string>;
 
 // A Checkout Session, with the PaymentIntent that its first attempt to pay creates.
@@ -79,7 +84,7 @@ struct remembered_call
 class stripe_checkout
 {
 public:
-    static constexpr auto first_key = "sk_test_sandbox";
+    static constexpr auto first_key = "sk_live_sandbox";
     static constexpr auto first_signing_secret = "whsec_sandbox";
 
     stripe_checkout(const base::clock& clock, const settings& s) : clock_(clock), settings_(s) {}

@@ -108,7 +108,7 @@ class yookassa_shop
 {
 public:
     static constexpr auto first_shop = "100500";
-    static constexpr auto first_key = "test_sandbox-shop-key";
+    static constexpr auto first_key = "live_sandbox-shop-key";
 
     yookassa_shop(const base::clock& clock, const settings& s) : clock_(clock), settings_(s) {}
     void reset(); // leaves only the first shop, without payments

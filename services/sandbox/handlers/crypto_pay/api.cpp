@@ -70,8 +70,9 @@ bool read_flag(const crypto_pay_arguments& a, const std::string& name, bool when
 
 json read_app(world&, crypto_pay::app& by, const http::request&, const crypto_pay_arguments&)
 {
-    return json{
-        {"app_id", by.id}, {"name", by.name}, {"payment_processing_bot_username", "CryptoTestnetBot"}};
+    return json{{"app_id", by.id}, {"name", by.name},
+        {"payment_processing_bot_username",
+            by.token.find(":testnet") == std::string::npos ? "CryptoBot" : "CryptoTestnetBot"}};
 }
 
 json create_invoice(world& w, crypto_pay::app& by, const http::request& r, const crypto_pay_arguments& a)

@@ -81,8 +81,9 @@ letter letter_of(const stripe::account& to, std::string_view event, const json& 
 {
     // With Stripe's indentation, which breaks a shop that verifies JSON that it has written anew.
     return {to.notice_url,
-        stripe_event(event, object, now).dump(2, ' ', false, json::error_handler_t::replace), "",
-        to.signing_secret};
+        stripe_event(event, object, now, stripe::is_live_key(to.secret_key))
+            .dump(2, ' ', false, json::error_handler_t::replace),
+        "", to.signing_secret};
 }
 
 letter forged_letter(const world& w, stripe::session s)

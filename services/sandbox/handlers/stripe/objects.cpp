@@ -67,7 +67,7 @@ json printed(const stripe::session& s, std::string_view expand)
         {"payment_intent", has_intent ? printed_intent(s, expand) : text_or_null(s.intent)},
         {"success_url", s.success_url}, {"cancel_url", text_or_null(s.cancel_url)},
         {"url", text_or_null(s.status == "open" ? s.url : "")}, {"created", unix_seconds(s.created_at)},
-        {"expires_at", unix_seconds(s.expires_at)}, {"livemode", false}};
+        {"expires_at", unix_seconds(s.expires_at)}, {"livemode", stripe::is_live_key(s.account)}};
 }
 
 json printed(const stripe::reversal& r, const stripe::session& of)
@@ -81,10 +81,10 @@ json printed(const stripe::reversal& r, const stripe::session& of)
     return out;
 }
 
-json stripe_event(std::string_view type, const json& object, base::time_point at)
+json stripe_event(std::string_view type, const json& object, base::time_point at, bool is_live)
 {
     json out{{"id", "evt_" + base::to_hex(base::random_bytes(12))}, {"object", "event"},
-        {"api_version", "2025-08-27.basil"}, {"created", unix_seconds(at)}, {"livemode", false},
+        {"api_version", "2025-08-27.basil"}, {"created", unix_seconds(at)}, {"livemode", is_live},
         {"pending_webhooks", 1}, {"request", nullptr}, {"type", type}};
     out["data"]["object"] = object;
     return out;

@@ -13,6 +13,6 @@ std::int64_t unix_seconds(base::time_point t);
 nlohmann::ordered_json printed(const stripe::session& s, std::string_view expand = {});
 nlohmann::ordered_json printed(const stripe::reversal& r, const stripe::session& of);
 nlohmann::ordered_json stripe_event(
-    std::string_view type, const nlohmann::ordered_json& object, base::time_point at);
+    std::string_view type, const nlohmann::ordered_json& object, base::time_point at, bool is_live);
 
 } // namespace coursegate::sandbox

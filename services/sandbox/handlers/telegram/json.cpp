@@ -79,6 +79,8 @@ json telegram_json::member(std::int64_t in_chat, std::int64_t who, const telegra
         return out;
     out["can_be_edited"] = false;
     out["can_manage_chat"] = true;
+    for (const auto* unused : {"can_post_stories", "can_edit_stories", "can_delete_stories"})
+        out[unused] = false;
     const bool is_channel = messenger_.find_group(in_chat)->kind == telegram::chat_kind::channel;
     for (const auto right : telegram::all_rights)
         if (is_channel || (right != "post_messages" && right != "edit_messages"))

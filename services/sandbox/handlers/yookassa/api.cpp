@@ -203,6 +203,7 @@ json read_object_of(world& w, const yookassa::shop& s, const http::request& r, c
     const auto item = r.path_parameters.find("item");
     if (object == "me")
         return json{{"account_id", s.id}, {"test", s.secret_key.starts_with("test_")},
+            {"fiscalization", {{"enabled", s.sends_receipts}, {"provider", "avanpost"}}},
             {"fiscalization_enabled", s.sends_receipts},
             {"payment_methods", {"bank_card", "yoo_money", "sbp"}}, {"status", "enabled"}};
     if (object == "receipts")

@@ -73,9 +73,7 @@ yookassa::receipt_item read_item(const json& item, const std::string& inside)
         throw invalid(inside + "description", "Receipt item has no description");
     constexpr int thousandths = 3;
     const auto& quantity = member_of(item, "quantity");
-    const auto count = quantity.is_string()   ? parse_decimal(quantity.get<std::string>(), thousandths)
-                       : quantity.is_number() ? parse_decimal(quantity.dump(), thousandths)
-                                              : std::nullopt;
+    const auto count = quantity.is_number() ? parse_decimal(quantity.dump(), thousandths) : std::nullopt;
     if (!count || *count < 1)
         throw invalid(inside + "quantity", "A positive number is expected");
     check_code(item, "vat_code", 12, true, inside);

@@ -25,7 +25,8 @@ json confirmation_of(const yookassa::payment_wish& wish)
 
 json card_of(const yookassa::payment& p)
 {
-    return json{{"type", "bank_card"}, {"id", p.id}, {"saved", false}, {"title", "Bank card *4444"},
+    return json{{"type", "bank_card"}, {"id", p.id}, {"saved", false}, {"status", "inactive"},
+        {"title", "Bank card *4444"},
         {"card", {{"first6", "555555"}, {"last4", "4444"}, {"expiry_year", "2030"}, {"expiry_month", "12"},
                      {"card_type", "MasterCard"}, {"issuer_country", "US"}}}};
 }

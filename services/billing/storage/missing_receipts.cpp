@@ -1,0 +1,77 @@
+#include "storage/missing_receipts.hpp"
+
+#include "storage/account_rows.hpp"
+
+#include "coursegate/base/words.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+constexpr base::words<receipt_status, 3> receipt_statuses{{{{receipt_status::pending, "pending"},
+    {receipt_status::canceled, "canceled"}, {receipt_status::not_requested, "not_requested"}}}};
+
+constexpr db::statement insert_missing_receipt{"billing.track_receipt", R"(
+    insert into billing.missing_receipts (receipt_id, payment_id, object_id, amount, status)
+    values ($1, $2, $3, $4, $5) on conflict do nothing)"};
+
+constexpr db::statement take_pending_receipts{"billing.take_receipt_checks", R"(
+    with taken as (update billing.missing_receipts
+        set check_at = now() + least(greatest(now() - since, interval '5 seconds'), interval '1 hour')
+        where receipt_id = any (array(select receipt_id from billing.missing_receipts
+          where status = 'pending' and check_at <= now() order by check_at limit $1 for no key update skip locked))
+        returning *)
+    select t.*, p.currency, a.*
+    from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id))"};
+
+constexpr db::statement delete_missing_receipt{
+    "billing.forget_missing_receipt", "delete from billing.missing_receipts where receipt_id = $1"};
+
+constexpr db::statement cancel_missing_receipt{"billing.cancel_missing_receipt", R"(
+    update billing.missing_receipts set status = 'canceled', since = now()
+    where receipt_id = $1 and status = 'pending' and ($2 or since < now() - interval '3 days'))"};
+
+constexpr db::statement select_missing_receipts{"billing.missing_receipts_of", R"(
+    select m.*, p.currency from billing.payments p join billing.missing_receipts m using (payment_id)
+    where p.order_id = $1 and m.status <> 'pending' order by m.since)"};
+
+fiscal_receipt read_fiscal_receipt(const pqxx::row& r)
+{
+    return {db::get<base::uuid>(r, "receipt_id"), db::get<base::uuid>(r, "payment_id"),
+        db::get<std::string>(r, "object_id"), read_money(r, "amount", "currency").value(),
+        receipt_statuses.find(db::get<std::string>(r, "status")).value()};
+}
+
+} // namespace
+
+void track_receipt(db::transaction& tx, const fiscal_receipt& r)
+{
+    if (r.status != receipt_status::fine && !r.object_id.empty())
+        tx.exec(insert_missing_receipt, r.receipt_id, r.payment_id, r.object_id, r.amount.parts,
+            receipt_statuses.of(r.status));
+}
+
+std::vector<receipt_check> take_receipt_checks(db::transaction& tx, const base::keyring& keys, int max_count)
+{
+    std::vector<receipt_check> out;
+    for (const auto& r : tx.exec(take_pending_receipts, max_count))
+        out.push_back({read_account(r, keys), read_fiscal_receipt(r)});
+    return out;
+}
+
+void save_receipt_status(db::transaction& tx, const base::uuid& receipt_id, receipt_status status)
+{
+    if (status == receipt_status::fine)
+        tx.exec(delete_missing_receipt, receipt_id);
+    else
+        tx.exec(cancel_missing_receipt, receipt_id, status != receipt_status::pending);
+}
+
+std::vector<fiscal_receipt> missing_receipts_of(db::transaction& tx, const base::uuid& order_id)
+{
+    std::vector<fiscal_receipt> out;
+    for (const auto& r : tx.exec(select_missing_receipts, order_id))
+        out.push_back(read_fiscal_receipt(r));
+    return out;
+}
+
+} // namespace coursegate::billing
