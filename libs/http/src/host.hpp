@@ -69,7 +69,7 @@ public:
     std::optional<attempt> begin_try();
     std::string_view circuit() const;
 
-    // Addresses to connect to, cached briefly. If the result is empty, `why` holds the error, or stays empty
+    // Addresses to connect to, cached briefly. If the result is empty, `why` holds the error, or is unchanged
     // when the deadline passed.
     async::task<std::vector<boost::asio::ip::tcp::endpoint>> addresses(time_point deadline, std::string& why);
     void forget_addresses() { addresses_.clear(); }

@@ -435,6 +435,7 @@ struct daemon::impl
 daemon::daemon(settings s) : impl_(std::make_unique<impl>(std::move(s)))
 {
     prepare_process();
+    http::set_default_proxies(impl_->configuration.proxies);
     log::set_service(impl_->configuration.service);
     log::level l = log::level::info;
     log::parse_level(impl_->configuration.log_level, l);

@@ -1,6 +1,7 @@
 #include "coursegate/runtime/settings.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
 #include "coursegate/db/url.hpp"
 #include "coursegate/log/log.hpp"
 
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <sstream>
 #include <string_view>
 #include <system_error>
 
@@ -56,6 +58,37 @@ void hide_password(std::string_view url)
     log::never_print(base::secret{std::string(written)});
     if (auto decoded = base::percent_decode(written))
         log::never_print(base::secret{std::move(*decoded)});
+}
+
+std::optional<http::outbound_proxy> read_proxy(environment& env, const std::string& name, const std::string& meaning)
+{
+    const auto url = env.secret(name, meaning, false);
+    if (url.empty())
+        return std::nullopt;
+    hide_password(url.expose());
+    auto proxy = http::parse_outbound_proxy(url.expose());
+    if (!proxy) {
+        env.fault(name + " is not the URL of an HTTP proxy: " + proxy.error().detail);
+        return std::nullopt;
+    }
+    log::never_print(proxy->credentials);
+    return std::move(*proxy);
+}
+
+std::vector<std::string> read_proxy_bypass(environment& env)
+{
+    auto list = base::lowered(env.text("OUTBOUND_PROXY_BYPASS",
+        "hosts that are reached without OUTBOUND_PROXY_URL, comma separated; a name includes its subdomains", ""));
+    std::ranges::replace(list, ',', ' ');
+    std::istringstream names(list);
+    std::vector<std::string> out;
+    for (std::string name; names >> name;) {
+        const bool has_port = std::ranges::count(name, ':') == 1; // an IPv6 address has more colons
+        if (has_port || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_:") != name.npos)
+            env.fault("OUTBOUND_PROXY_BYPASS may hold only host names and IP addresses, without ports or patterns");
+        out.push_back(name.starts_with('.') ? name.substr(1) : name);
+    }
+    return out;
 }
 
 } // namespace
@@ -146,10 +179,19 @@ base::secret read_secret_key(environment& env)
     return out;
 }
 
+http::outbound_proxies read_outbound_proxies(environment& env)
+{
+    return {read_proxy(env, "OUTBOUND_PROXY_URL", "HTTP proxy for all external services: http://user:password@host:port; empty: none"),
+        read_proxy(env, "TELEGRAM_PROXY_URL", "HTTP proxy for Telegram alone; empty: OUTBOUND_PROXY_URL"),
+        read_proxy_bypass(env)};
+}
+
 slice_settings read_slice_settings(environment& env, const std::string& service)
 {
-    return {read_settings(env, service), read_database(env, service), read_broker(env, service),
+    slice_settings out{read_settings(env, service), read_database(env, service), read_broker(env, service),
         read_secret_key(env)};
+    out.proxies = read_outbound_proxies(env);
+    return out;
 }
 
 } // namespace coursegate::runtime

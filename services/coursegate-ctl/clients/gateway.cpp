@@ -66,6 +66,7 @@ struct json_api::impl
     base::secret token;
     std::string actor;
     std::chrono::seconds patience;
+    http::destination destination{};
     boost::asio::io_context loop{1};
     http::client client{loop.get_executor(), for_one_caller()};
 
@@ -75,6 +76,7 @@ struct json_api::impl
         r.method = method;
         r.url = base_url + path;
         r.deadline = patience;
+        r.destination = destination;
         r.headers.set("Accept", "application/json");
         if (!token.empty())
             r.headers.set("Authorization", "Bearer " + token.expose());
@@ -87,9 +89,18 @@ struct json_api::impl
     std::string answer_to(const std::string& method, const std::string& path, const nlohmann::json* body);
 };
 
-json_api::json_api(std::string base_url, base::secret token, std::string actor, std::chrono::seconds patience)
+json_api::json_api(std::string base_url, base::secret token, std::string actor, std::chrono::seconds patience,
+    http::destination to)
     : impl_(std::make_unique<impl>(std::move(base_url), std::move(token), std::move(actor), patience))
-{}
+{
+    impl_->destination = to;
+}
+
+json_api json_api::telegram(const std::string& url)
+{
+    return {url.empty() ? "https://api.telegram.org" : url, {}, {}, std::chrono::seconds(30),
+        http::destination::telegram};
+}
 
 json_api::~json_api() = default;
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/secret.hpp"
+#include "coursegate/http/outbound_proxy.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -26,8 +27,12 @@ class json_api
 public:
     // `actor`: the user id to act for, for calls that need a person.
     json_api(std::string base_url, base::secret token, std::string actor = {},
-        std::chrono::seconds patience = std::chrono::seconds(30));
+        std::chrono::seconds patience = std::chrono::seconds(30),
+        http::destination to = http::destination::internal);
     ~json_api();
+
+    // Telegram's Bot API, through its proxy if there is one. `url` is TELEGRAM_API_URL, and may be empty.
+    static json_api telegram(const std::string& url);
 
     // Throws call_failed. An empty `body` sends none.
     nlohmann::json call(

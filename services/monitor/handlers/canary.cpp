@@ -137,6 +137,7 @@ async::task<canary::outcome> canary::wait_for(
 async::task<canary::outcome> canary::look_at_site(const round& r)
 {
     http::client_request asked;
+    asked.destination = http::destination::internal;
     asked.url = settings_.gateway_url + "/healthz";
     if (r.lesson_id) {
         asked.url = settings_.gateway_url + "/v1/me/lessons/" + std::to_string(*r.lesson_id) +

@@ -75,6 +75,7 @@ async::task<void> part_watch::look()
 async::task<bool> part_watch::site_answers()
 {
     http::client_request asked;
+    asked.destination = http::destination::internal;
     asked.url = gateway_url_ + "/healthz";
     asked.deadline = std::chrono::seconds(5);
     const auto got = co_await web_.send(asked);

@@ -107,6 +107,7 @@ async::task<bool> export_traces(db::pool& db, http::client& web, const collector
     if (all.empty())
         co_return false;
     http::client_request sent;
+    sent.destination = http::destination::internal;
     sent.method = "POST";
     sent.url = to.url + "/v1/traces";
     sent.body = traces_json(all).dump();

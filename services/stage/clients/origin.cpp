@@ -25,6 +25,7 @@ origin_client::origin_client(async::executor ex, std::string url, base::secret t
 async::task<std::optional<std::string>> origin_client::get(std::string path)
 {
     http::client_request request;
+    request.destination = http::destination::internal;
     request.url = url_ + path;
     request.headers.set("X-Media-Token", token_.expose());
     request.deadline = std::chrono::seconds(3);

@@ -31,6 +31,7 @@ void must_be_declared(const gateway_call& c)
 http::client_request request_of(const gateway_settings& s, const gateway_call& c)
 {
     http::client_request out;
+    out.destination = http::destination::internal;
     out.method = c.method;
     out.url = s.url + c.path;
     out.headers.set("Authorization", "Bearer " + s.token.expose());

@@ -60,6 +60,7 @@ async::task<base::result<telegram_answer>> telegram_client::post(std::string bot
     std::string type, std::string body, std::chrono::milliseconds deadline)
 {
     http::client_request request;
+    request.destination = http::destination::telegram;
     request.method = "POST";
     request.url = url_ + "/bot" + tokens_.at(bot).expose() + "/" + method;
     request.headers.set("Content-Type", std::move(type));
@@ -91,6 +92,7 @@ async::task<base::result<std::string>> telegram_client::download(
     std::string bot, std::string path, std::size_t most)
 {
     http::client_request request;
+    request.destination = http::destination::telegram;
     request.url = url_ + "/file/bot" + tokens_.at(bot).expose() + "/" + path;
     request.max_response_bytes = most;
     request.accept_gzip = false;

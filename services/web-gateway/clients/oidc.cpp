@@ -18,10 +18,12 @@ using namespace std::chrono_literals;
 constexpr auto call_deadline = 8s; // the person waits
 constexpr std::size_t largest_answer = 256 * 1024;
 
-async::task<base::result<http::client_response>> fetch(http::client& web, std::string url)
+async::task<base::result<http::client_response>> fetch(
+    http::client& web, http::destination to, std::string url)
 {
     http::client_request request;
     request.url = std::move(url);
+    request.destination = to;
     request.headers.set("Accept", "application/json");
     request.deadline = call_deadline;
     request.max_response_bytes = largest_answer;
@@ -58,7 +60,8 @@ async::task<base::result<oidc_client::addresses>> oidc_client::discover()
 {
     if (addresses_ && base::now() < addresses_until_)
         co_return *addresses_;
-    const auto answer = co_await fetch(web_, settings_.issuer + "/.well-known/openid-configuration");
+    const auto answer =
+        co_await fetch(web_, settings_.destination, settings_.issuer + "/.well-known/openid-configuration");
     if (!answer.has_value())
         co_return answer.error();
     const auto j = nlohmann::json::parse(answer->body, nullptr, false);
@@ -81,7 +84,7 @@ async::task<base::result<key_set>> oidc_client::keys(const addresses& at, bool a
 {
     if (!anew && keys_ && base::now() < keys_until_)
         co_return *keys_;
-    const auto answer = co_await fetch(web_, at.keys);
+    const auto answer = co_await fetch(web_, settings_.destination, at.keys);
     if (!answer.has_value())
         co_return answer.error();
     auto parsed = key_set::parse(answer->body);
@@ -111,6 +114,7 @@ async::task<base::result<std::string>> oidc_client::id_token(const addresses& at
     http::client_request request;
     request.method = "POST";
     request.url = at.token;
+    request.destination = settings_.destination;
     request.headers.set("Content-Type", "application/x-www-form-urlencoded");
     request.headers.set("Accept", "application/json");
     request.body = "grant_type=authorization_code&code=" + base::percent_encode(back.code) +

@@ -22,6 +22,7 @@ struct oidc_settings
     std::string scope = "openid";
     // How the client sends its secret: client_secret_basic (Telegram), else in the form (Google).
     bool secret_in_header = false;
+    http::destination destination = http::destination::external;
 };
 
 // The parameters that the browser takes to the provider. `challenge` is made from a PKCE verifier, which the

@@ -85,6 +85,7 @@ async::task<http::open_response> inner_daemons::ask(
     site::announce_body(daemon.token, request.url, request);
     request.url = daemon.url + request.url;
     request.upstream = daemon.name;
+    request.destination = http::destination::internal;
     request.deadline = patience_;
     const auto began = steady_clock::now();
     auto answer = co_await web_.open(std::move(request));

@@ -3,6 +3,7 @@
 
 #include "coursegate/amqp/settings.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/http/outbound_proxy.hpp"
 #include "coursegate/runtime/environment.hpp"
 
 #include <chrono>
@@ -21,6 +22,8 @@ struct settings
     // Not from the environment either; tests shorten them.
     std::chrono::milliseconds tick_grace{30'000}; // a timer is overdue after 3 × its interval + this
     std::chrono::milliseconds stop_limit{30'000}; // for each component
+
+    http::outbound_proxies proxies{}; // the daemon makes them the default of every HTTP client
 };
 
 settings read_settings(environment& env, const std::string& service); // LOG_LEVEL, HOST, ADMIN_PORT
@@ -29,6 +32,8 @@ db::settings read_database(environment& env, const std::string& service);
 // AMQP_URL, AMQP_PREFIX, AMQP_CA_FILE.
 amqp::settings read_broker(environment& env, const std::string& service);
 base::secret read_secret_key(environment& env); // SECRET_KEY, checked by building a keyring
+// OUTBOUND_PROXY_URL, OUTBOUND_PROXY_BYPASS, TELEGRAM_PROXY_URL.
+http::outbound_proxies read_outbound_proxies(environment& env);
 
 // What a daemon with a slice of its own has: all of the above.
 struct slice_settings : settings

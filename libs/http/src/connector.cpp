@@ -1,0 +1,153 @@
+#include "connector.hpp"
+
+#include "public_address.hpp"
+#include "tunnel.hpp"
+#include "watchdog.hpp"
+
+#include "coursegate/base/error.hpp"
+#include "coursegate/log/log.hpp"
+
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+namespace coursegate::http {
+
+namespace asio = boost::asio;
+using boost::system::error_code;
+using tcp = asio::ip::tcp;
+
+namespace {
+
+constexpr auto proxy_prefix = "proxy: ";
+constexpr auto slow_resolver = "the name was not resolved in time";
+
+void throw_if_cancelled(const asio::cancellation_state& state)
+{
+    if (state.cancelled() != asio::cancellation_type::none)
+        throw boost::system::system_error(asio::error::operation_aborted);
+}
+
+} // namespace
+
+connector::connector(async::executor ex, const client_settings& s)
+    : executor_(std::move(ex)), settings_(s), proxies_(s.proxies.value_or(default_proxies()))
+{}
+
+host& connector::host_of(const outbound_proxy& proxy)
+{
+    auto& known = proxy_hosts_[&proxy];
+    if (!known)
+        known =
+            std::make_shared<host>(executor_, url{false, proxy.host, proxy.port, "/"}, "proxy", settings_);
+    return *known;
+}
+
+async::task<std::vector<connector::path>> connector::direct_paths(
+    host& target, host::time_point end, std::string& why) const
+{
+    why = slow_resolver;
+    const auto addresses = co_await target.addresses(end, why);
+    std::vector<path> out;
+    for (const auto& address : addresses) {
+        if (settings_.public_addresses_only && !is_public(address.address()))
+            why = "its address is in a private network";
+        else
+            out.push_back({address});
+    }
+    co_return out;
+}
+
+// The proxy resolves the target's name, because a block may extend to DNS. An untrusted name is resolved here
+// instead, and the proxy gets the checked address: its own lookup could lead into a private network.
+async::task<std::vector<connector::path>> connector::proxied_paths(
+    host& target, const outbound_proxy& proxy, host::time_point end, std::string& why)
+{
+    std::vector<std::string> names;
+    if (settings_.public_addresses_only) {
+        const auto checked = co_await direct_paths(target, end, why);
+        for (const auto& one : checked)
+            names.push_back(one.first_hop.address().to_string());
+    }
+    else
+        names.push_back(target.where().host);
+    std::vector<path> out;
+    if (names.empty())
+        co_return out;
+    why = slow_resolver;
+    const auto addresses = co_await host_of(proxy).addresses(end, why);
+    why = proxy_prefix + why;
+    for (const auto& name : names)
+        for (const auto& address : addresses)
+            out.push_back({address, &proxy, name});
+    co_return out;
+}
+
+async::task<std::string> connector::reach(
+    tcp::socket& socket, const path& via, const url& where, host::time_point end) const
+{
+    const time_limit limit(executor_, end, [&socket] {
+        error_code ignored;
+        socket.close(ignored);
+    });
+    error_code ec;
+    co_await socket.async_connect(via.first_hop, asio::redirect_error(asio::use_awaitable, ec));
+    std::string why = ec ? "no connection: " + ec.message() : "";
+    if (!ec && via.proxy)
+        why = co_await open_tunnel(socket, *via.proxy, via.tunnel_to, where.port);
+    throw_if_cancelled(co_await asio::this_coro::cancellation_state);
+    if (limit.has_cut())
+        why = "no connection in time";
+    if (!why.empty())
+        co_return via.proxy ? proxy_prefix + why : why;
+    socket.set_option(tcp::no_delay(true), ec);
+    socket.non_blocking(true, ec);
+    co_return why;
+}
+
+async::task<std::shared_ptr<transport>> connector::connect(
+    host& target, destination to, host::time_point end, std::string& why)
+{
+    const auto& where = target.where();
+    try {
+        if (where.is_tls && !tls_)
+            tls_ = std::make_unique<tls>(settings_);
+    }
+    catch (const base::bad_configuration& e) {
+        why = e.what();
+        co_return nullptr;
+    }
+    const auto* proxy = proxies_.choose(to, where.host);
+    auto finding = proxy ? proxied_paths(target, *proxy, end, why) : direct_paths(target, end, why);
+    const auto paths = co_await std::move(finding);
+    for (std::size_t i = 0; i < paths.size(); ++i) {
+        const auto now = std::chrono::steady_clock::now();
+        if (now >= end)
+            break;
+        // Split the time, so that an unresponsive address leaves time for the remaining addresses.
+        const auto share = now + (end - now) / static_cast<long>(paths.size() - i);
+        tcp::socket socket(executor_);
+        why = co_await reach(socket, paths[i], where, share);
+        if (!why.empty())
+            continue;
+        const auto t =
+            where.is_tls ? tls_->wrap(std::move(socket), where.host) : make_plain(std::move(socket));
+        const time_limit limit(executor_, end, [t] { t->close(); });
+        why = co_await t->open();
+        if (why.empty() && !limit.has_cut())
+            co_return t;
+        throw_if_cancelled(co_await asio::this_coro::cancellation_state);
+        if (limit.has_cut())
+            why = "TLS: no handshake in time";
+        t->close();
+    }
+    if (!paths.empty())
+        target.forget_addresses();
+    if (proxy)
+        host_of(*proxy).forget_addresses();
+    // Most callers report only "not sent", which would make an operator blame the service.
+    if (why.starts_with(proxy_prefix))
+        log::warning("no connection through the outbound proxy", {{"host", where.host}, {"detail", why}});
+    co_return nullptr;
+}
+
+} // namespace coursegate::http
