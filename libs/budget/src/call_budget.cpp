@@ -20,15 +20,14 @@ constexpr db::statement hold_places{"budget.hold_places", R"(
     update call_holders set in_flight = $3, held_until = clock_timestamp() + $4::bigint * interval '1 millisecond'
     where provider = $1 and holder = $2 and (select set_config('synchronous_commit', 'off', true)) = 'off')"};
 
+// Calls that were in flight together are refused together, so a pause within a pause does not halve the rate
+// again.
 constexpr db::statement pause_all{"budget.pause", R"(
-    insert into call_budgets as b (provider, paused_until)
-    values ($1, clock_timestamp() + $2::bigint * interval '1 millisecond')
-    on conflict (provider) do update set paused_until = greatest(b.paused_until, excluded.paused_until))"};
-
-constexpr db::statement look_for_spare{"budget.is_spare", R"(
-    select coalesce(bool_and(paused_until < clock_timestamp() and urgent_until < clock_timestamp() and
-        ($2::double precision = 0 or next_at + make_interval(secs => 1 / nullif($2, 0)) < clock_timestamp())),
-      true) as spare from call_budgets where provider = $1)"};
+    insert into call_budgets as b (provider, paused_until, slowed_to, recovery)
+    values ($1, clock_timestamp() + $2::bigint * interval '1 millisecond', 0.5, $3::bigint * interval '1 second')
+    on conflict (provider) do update set paused_until = greatest(b.paused_until, excluded.paused_until),
+      recovery = excluded.recovery, slowed_to = case when b.paused_until > clock_timestamp() then b.slowed_to
+        else greatest(0.125, budget_share(b, clock_timestamp()) / 2) end)"};
 
 constexpr db::statement note{"budget.note_provider", R"(
     update call_budgets set circuit = $2, per_second = $3
@@ -278,7 +277,9 @@ async::task<void> call_budget::pause(std::chrono::milliseconds d)
         co_return;
     ++self->pauses;
     bool all_know = true;
-    const auto body = [&](db::transaction& tx) { tx.exec(pause_all, self->options.provider, d.count()); };
+    const auto body = [&](db::transaction& tx) {
+        tx.exec(pause_all, self->options.provider, d.count(), self->options.recovery.count());
+    };
     try {
         co_await self->pool.transact(body);
     }
@@ -289,16 +290,6 @@ async::task<void> call_budget::pause(std::chrono::milliseconds d)
     }
     if (--self->pauses == 0 && all_know)
         self->quiet_until = {}; // from now on the database holds the pause
-}
-
-async::task<bool> call_budget::is_spare() const
-{
-    const auto self = impl_;
-    const auto body = [&](db::transaction& tx) {
-        const auto rows = tx.exec(look_for_spare, self->options.provider, self->options.per_second);
-        return db::get<bool>(rows[0], "spare");
-    };
-    co_return co_await self->pool.read_once(body);
 }
 
 void call_budget::refuse(std::chrono::milliseconds grace)

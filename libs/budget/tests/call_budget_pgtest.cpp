@@ -377,19 +377,33 @@ TEST_CASE_METHOD(fixture, "while a provider's circuit is open nobody calls, and 
     CHECK(take(budget, usual, 4).calls == 4);
 }
 
-TEST_CASE_METHOD(
-    fixture, "a call is spare while nobody has just called, waits urgently or was asked for quiet")
+TEST_CASE_METHOD(fixture, "a pause halves the rate of all instances, and the rate recovers slowly")
 {
-    auto& budget = add(2, 2);
-    const auto is_spare = [&] { return testkit::run(loop, [&]() { return budget.is_spare(); }); };
-    CHECK(is_spare()); // nobody has ever called
-    enter(budget).give_back();
-    CHECK_FALSE(is_spare());
-    until([&] {
-        return one("select next_at < clock_timestamp() - interval '0.5 s' from learning.call_budgets"
-                   " where provider = 'shop'") == "t";
-    });
-    CHECK(is_spare());
-    testkit::run(loop, [&]() { return budget.pause(60s); });
-    CHECK_FALSE(is_spare());
+    auto slow = limits(0.001, 2);
+    slow.recovery = 100h;
+    auto& refused_one = add(slow);
+    auto& other = add(slow);
+    const auto pause = [&] { testkit::run(loop, [&]() { return refused_one.pause(60s); }); };
+    // The time between two calls, in hundreds of seconds, when the pause has been over for a while.
+    const auto spacing_after = [&](const std::string& time) {
+        sql("update learning.call_budgets set next_at = '-infinity', paused_until = now() - interval '" +
+            time + "'");
+        enter(other).give_back();
+        return number("select round(extract(epoch from next_at - now()) / 100) from learning.call_budgets"
+                      " where provider = 'shop'");
+    };
+    CHECK(spacing_after("0") == 10);
+    pause();
+    pause();
+    CHECK(spacing_after("0") == 20);
+    for (const int expected : {40, 80, 80}) {
+        pause();
+        CHECK(spacing_after("0") == expected);
+    }
+    CHECK(spacing_after("37.5 hours") == 20);
+    CHECK(spacing_after("90 hours") == 10);
+
+    auto& without_recovery = add(0.001, 2);
+    testkit::run(loop, [&]() { return without_recovery.pause(60s); });
+    CHECK(spacing_after("0") == 10);
 }

@@ -6,6 +6,8 @@ create table call_budgets (
     next_at      timestamptz      not null default '-infinity', -- the earliest start of the next call
     paused_until timestamptz      not null default '-infinity', -- the provider asked for it (Retry-After)
     urgent_until timestamptz      not null default '-infinity', -- an urgent call waits: others stand back
+    slowed_to    double precision not null default 1,           -- the share of the rate when the pause ends, …
+    recovery     interval         not null default '0',         -- … which grows by the whole rate in this time
     per_second   double precision not null default 0,           -- for people who look: the rate …
     circuit      text             not null default 'closed'     -- … and whether the provider answers
 ) with (fillfactor = 10, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
@@ -20,6 +22,15 @@ create table call_holders (
     waits_until timestamptz, -- … and should have by then
     primary key (provider, holder)
 ) with (fillfactor = 10, autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
+
+-- The share of the configured rate that may be used at a moment: above 0, and at most 1.
+create function budget_share(p_budget call_budgets, p_at timestamptz) returns double precision
+language sql stable as $$
+    select case when p_budget.recovery = '0' or p_budget.paused_until + p_budget.recovery <= p_at then 1
+        when p_budget.paused_until >= p_at then p_budget.slowed_to
+        else least(1, p_budget.slowed_to
+            + extract(epoch from p_at - p_budget.paused_until) / extract(epoch from p_budget.recovery)) end
+$$;
 
 -- Takes up to p_calls calls for one instance, which has p_in_flight already. With `taken` = 0: not now; ask again after
 -- wait_us, or after quiet_us where the provider asked for quiet. Otherwise the first may start wait_us from now.
@@ -49,6 +60,7 @@ begin
         select * into budget from call_budgets where provider = p_provider for update;
     end if;
     t := clock_timestamp();
+    p_per_second := p_per_second * budget_share(budget, t);
     free := case when p_per_second > 0 then greatest(budget.next_at, t - interval '50 milliseconds') else t end;
 
     if budget.paused_until > t then

@@ -102,6 +102,9 @@ struct settings
     // Returns the provider's http::client::circuit_state: "closed", "open", or "trial" (one call tests
     // whether the provider is back). Empty: always closed.
     std::function<std::string()> circuit{};
+    // If set, each pause halves the rate, down to an eighth. After the pause the rate rises linearly, by the
+    // whole of `per_second` in this time. Zero: the full rate applies again at once.
+    std::chrono::seconds recovery{0};
 };
 
 struct permits
@@ -133,9 +136,6 @@ public:
     // Tells the budget that urgent calls are waiting for a caller of take(). Meanwhile other lanes get
     // nothing.
     void urgent_waits(bool yes);
-
-    // True if there is spare capacity: a whole call interval has passed unused, and no pause is in effect.
-    async::task<bool> is_spare() const;
 
     // Once `grace` is over, enter() throws base::dependency_down, also for callers that already wait: their
     // messages go back to the queue.
