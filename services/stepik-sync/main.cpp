@@ -7,7 +7,7 @@
 #include "handlers/on_structure_sync_due.hpp"
 #include "handlers/on_sweep_page_due.hpp"
 #include "handlers/on_sync_requested.hpp"
-#include "handlers/read_active_students.hpp"
+#include "handlers/poller.hpp"
 #include "handlers/timers.hpp"
 #include "handlers/work.hpp"
 
@@ -35,18 +35,22 @@ try {
     structure_store structure{database, cfg.sweep_every};
     sweep_store::settings sweep_settings;
     sweep_settings.instance = instance;
-    sweep_settings.sweep_every = cfg.sweep_every;
+    sweep_settings.sweep_seconds = cfg.sweep_seconds;
+    sweep_settings.concurrency = cfg.concurrency;
     sweep_settings.requests_per_second = cfg.requests_per_second;
     sweep_store sweeps{database, sweep_settings};
-    request_store requests{database, std::chrono::seconds(30)};
+    request_store requests{database, std::chrono::seconds(min_reading_seconds)};
     connection_watch watch{health};
     lookup_store students{database, cfg.sweep_every};
     email_store emails{database, cfg.sweep_every};
-    lookups people{stepik, students, emails, structure, watch, keys};
+    token_store tokens{database, keys};
+    student_reader reader{stepik, database, tokens, keys,
+        {{.client_id = cfg.sign_in_client_id, .client_secret = cfg.sign_in_client_secret}, cfg.sweep_every}};
+    lookups people{stepik, reader, students, emails, structure, watch, keys};
 
     auto& subscriptions = daemon.subscriptions();
-    subscriptions.on<events::sync_requested>("stepik-sync.requests", "stepik_sync.on_sync_requested",
-        on_sync_requested{stepik, requests, watch, keys});
+    subscriptions.on<events::sync_requested>(
+        "stepik-sync.requests", "stepik_sync.on_sync_requested", on_sync_requested{reader, requests, watch});
     subscriptions.on<events::sweep_page_due>("stepik-sync.work", "stepik_sync.on_sweep_page_due",
         on_sweep_page_due{stepik, sweeps, structure, watch, keys});
     subscriptions.on<events::structure_sync_due>("stepik-sync.work", "stepik_sync.on_structure_sync_due",
@@ -56,16 +60,11 @@ try {
     subscriptions.on<events::questions_wanted>(
         "stepik-sync.work", "stepik_sync.on_questions_wanted", on_questions_wanted{stepik, database, keys});
 
+    daemon.every(std::chrono::seconds(10), "unlinked-tokens", [&tokens] { return tokens.delete_unlinked(); });
     work_brake brake{budget, sweeps};
-    const timed ticks{sweeps, watch, people, students, emails};
+    poller schedule{sweeps, reader, database};
+    const timed ticks{schedule, sweeps, watch, people, students, emails};
     start_timers(daemon, ticks, cfg.sweep_every);
-    active_student_store active_students{database};
-    read_active_students between_sweeps{stepik, budget, active_students, keys};
-    // Runs in the background, not in the timer: a slow answer from Stepik must not make the daemon unready.
-    daemon.every(std::chrono::seconds(1), "lookers", [&]() -> async::task<void> {
-        daemon.background().spawn("stepik-sync.read_lookers", [&] { return between_sweeps(); });
-        co_return;
-    });
 
     return daemon.run({budget}, {brake});
 }

@@ -12,6 +12,7 @@ budget::settings stepik_budget(double per_second, int at_once, std::string holde
     out.holder = std::move(holder);
     out.per_second = per_second;
     out.at_once = out.at_once_in_all = at_once;
+    out.recovery = std::chrono::minutes(10);
     out.lanes.resize(3); // in the order of the enum
     out.lanes[0].name = "sweep";
     // Well below 30 s: a queue that makes no progress for that long makes the daemon unready.

@@ -112,6 +112,7 @@ row_decision decide(const std::vector<step_result>& steps, const std::map<std::i
             }
         }
 
+        change.has_solved_more = now.steps_passed > (before == nullptr ? 0 : before->steps_passed);
         if (before == nullptr || !(*before == now))
             out.changes.push_back(std::move(change));
         first = last;

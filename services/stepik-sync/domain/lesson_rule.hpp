@@ -57,6 +57,7 @@ struct lesson_change
     std::int64_t lesson_id = 0;
     lesson_state state;
     bool newly_passed = false;
+    bool has_solved_more = false; // more tasks are passed than before
 };
 
 struct row_decision

@@ -1,15 +1,16 @@
 // Looks up single people at Stepik, one at a time, in the gaps between sweeps: students that a sweep's pages
 // did not list, linked accounts that no sweep has found, and the e-mails of unlinked accounts.
 //
-// Calls queue in the sweep lane behind the waiting pages, so they get a small share of the budget during a
-// sweep and all of it otherwise. The due lookups are stored in the database: a crash at any point costs one
-// call, which is repeated when its claim expires.
+// The schedule's leader makes them. They get a small share while the schedule can use the whole budget, and
+// what is left otherwise. The due lookups are stored in the database: a crash at any point costs one call,
+// which is repeated when its claim expires.
 #pragma once
 
 #include "clients/stepik_client.hpp"
 #include "coursegate/async/gate.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "handlers/connection_watch.hpp"
+#include "handlers/student_reader.hpp"
 #include "storage/email_store.hpp"
 #include "storage/lookup_store.hpp"
 #include "storage/structure_store.hpp"
@@ -22,13 +23,13 @@ namespace coursegate::stepik_sync {
 class lookups
 {
 public:
-    lookups(stepik_client& stepik, lookup_store& students, email_store& emails, structure_store& structure,
-        connection_watch& watch, const base::keyring& keys);
+    lookups(stepik_client& stepik, student_reader& reader, lookup_store& students, email_store& emails,
+        structure_store& structure, connection_watch& watch, const base::keyring& keys);
 
     // Call on each timer tick. Starts a round in the background, because a timer must not wait for Stepik,
     // unless the last round is still running. After a round that found nothing, only every tenth tick starts
-    // a round.
-    void start(async::gate& background);
+    // a round. While the budget is used up, a round is one lookup of each kind, and a few ticks follow it.
+    void start(async::gate& background, bool is_budget_used_up);
 
     // Does due lookups for about `longest`. False: nothing was due.
     async::task<bool> work(std::chrono::milliseconds longest);
@@ -36,18 +37,20 @@ public:
 private:
     async::task<void> round();
     async::task<bool> ask_for_student(); // false: nothing is due, or Stepik is unavailable for all courses
+    async::task<bool> handle_failure(const lookup_turn& turn, base::error why); // returns the same
     async::task<bool> ask_for_email();
     bool refuses_one(std::int64_t course_id, const base::error& e); // false: the error concerns the course
-    async::task<absence> settle_absence(
-        const lookup_turn& turn, const application& app, base::time_point asked_at);
+    async::task<absence> settle_absence(const lookup_turn& turn, const student_reading& result);
 
     stepik_client& stepik_;
+    student_reader& reader_;
     lookup_store& students_;
     email_store& emails_;
     structure_store& structure_;
     connection_watch& watch_;
     const base::keyring& keys_;
     bool is_busy_ = false;
+    bool is_budget_used_up_ = false;
     std::int64_t asked_ = 0; // lookups claimed so far
     int beats_ = 0;          // since the last round
     int next_beat_ = 1;

@@ -4,6 +4,7 @@
 #include "coursegate/runtime/daemon.hpp"
 #include "handlers/connection_watch.hpp"
 #include "handlers/lookups.hpp"
+#include "handlers/poller.hpp"
 #include "storage/sweep_store.hpp"
 
 namespace coursegate::stepik_sync {
@@ -11,6 +12,7 @@ namespace coursegate::stepik_sync {
 // start_timers() registers the timers with the daemon; all arguments must outlive the daemon.
 struct timed
 {
+    poller& schedule;
     sweep_store& sweeps;
     connection_watch& watch;
     lookups& people;
@@ -18,8 +20,5 @@ struct timed
     email_store& emails;
 };
 void start_timers(runtime::daemon& daemon, const timed& t, std::chrono::seconds sweep_every);
-
-// One tick of the schedule, with its metrics. True where this instance leads.
-async::task<bool> schedule_tick(sweep_store& sweeps);
 
 } // namespace coursegate::stepik_sync

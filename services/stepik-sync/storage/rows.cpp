@@ -5,6 +5,7 @@
 #include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/events/student_enrolled.hpp"
 #include "storage/lesson_steps.hpp"
+#include "storage/student_activity.hpp"
 
 #include <algorithm>
 #include <map>
@@ -376,6 +377,24 @@ void write_progress(db::transaction& tx, const rows_to_save& in, const std::vect
         }
 }
 
+// The students whose own work has changed their results. An author's edit changes every row, and must not
+// make every student active.
+changed_results changed_by_students(const std::vector<parsed_row>& parsed)
+{
+    changed_results out;
+    for (const auto& p : parsed) {
+        for (const auto& change : p.decision.changes)
+            if (change.has_solved_more)
+                out.lessons.push_back(change.lesson_id);
+        const bool differs = p.before != nullptr && p.before->known.results_digest &&
+                             p.before->known.results_digest != p.row->results_digest;
+        if (differs && p.results.layout && (!p.before->layout || p.before->layout == p.results.layout))
+            out.lessons.push_back(0);
+        out.students.resize(out.lessons.size(), p.row->user);
+    }
+    return out;
+}
+
 } // namespace
 
 rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
@@ -439,6 +458,8 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
     if (!parsed.empty()) {
         decide_lessons(tx, in, stored, with_history, parsed);
         write_progress(tx, in, parsed, with_history.size() == parsed.size(), out);
+        if (!in.first_sweep)
+            note_activity(tx, in.course_id, changed_by_students(parsed), in.read_at);
     }
     if (!unchanged.empty())
         tx.exec(touch_rows, in.course_id, unchanged, in.read_at);

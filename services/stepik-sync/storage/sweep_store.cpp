@@ -9,6 +9,7 @@
 #include "storage/course_columns.hpp"
 #include "storage/email_store.hpp"
 #include "storage/lookup_store.hpp"
+#include "storage/source_store.hpp"
 
 #include <algorithm>
 
@@ -21,27 +22,16 @@ constexpr const char* lease_name = "schedule";
 
 // ---- the schedule -----------------------------------------------------------------------------------------
 
-// Everything that is due, in one statement, because it runs every second and mostly finds nothing.
+// What is due besides sweeps, in one statement, because it runs every second and mostly finds nothing.
 //   structure  never read or due, and not claimed; a lost message is sent again after 2 min
-//   sweep      due, and none is running; a new course's first sweep waits a while for the structure
-//   page       failed, and its backoff is over
 //   stuck      a sweep without progress
 //   request    an unanswered "check me now": its message is a dead letter
 constexpr db::statement find_due{"learning.find_due", R"(
-    select 'structure' as kind, v.course_id, null::uuid as id, 0 as page
+    select 'structure' as kind, v.course_id, null::uuid as id, 0 as stuck_seconds
     from catalog.v_courses v left join courses c using (course_id)
     where v.state = 'connected' and (c.course_id is null or (c.structure_due_at <= now()
           and coalesce(c.structure_asked_at < now() - interval '2 minutes', true)
           and coalesce(c.structure_claimed_until < now(), true)))
-    union all
-    select 'sweep', v.course_id, null, 0 from catalog.v_courses v join courses c using (course_id)
-    where v.state = 'connected' and c.sweep_due_at <= now()
-      and (c.structure_read_at is not null or c.structure_failures > 0
-        or c.structure_asked_at < now() - interval '30 seconds')
-      and not exists (select from sweeps s where s.course_id = v.course_id and s.finished_at is null)
-    union all
-    select 'page', s.course_id, p.sweep_id, p.page from sweep_pages p join sweeps s using (sweep_id)
-    where p.done_at is null and p.retry_at <= now() and s.finished_at is null
     union all
     select 'stuck', s.course_id, s.sweep_id,
       extract(epoch from now() - greatest(s.last_progress_at, b.paused_until))::int
@@ -57,9 +47,7 @@ constexpr db::statement ask_structure{"learning.ask_structure",
     "on conflict (course_id) do update set structure_asked_at = now()"};
 
 constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
-    update courses c set sweep_due_at = now() + coalesce(v.sweep_seconds, $2::int)
-      * interval '1 second'
-    from catalog.v_courses v where c.course_id = $1::bigint and v.course_id = c.course_id
+    update courses c set sweep_due_at = 'infinity' where c.course_id = $1::bigint
     returning c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
       c.first_sweep_done_at is null as is_first, c.steps_gone <> '{}' as lacks_steps)"};
 // When an author deletes a task, the rows of students who had not solved it don't change, although it may
@@ -86,20 +74,30 @@ constexpr db::statement insert_pages{"learning.insert_pages",
     "insert into sweep_pages (sweep_id, page) select $1::uuid, n from generate_series($2::int, $3::int) n "
     "on conflict do nothing"};
 
-constexpr db::statement wake_page{"learning.wake_page",
-    "update sweep_pages set retry_at = null where sweep_id = $1::uuid and page = $2::int"};
+// Takes the first $2 due pages of a course's running sweep. It skips locked pages, because its caller may
+// already hold the sweep's row.
+constexpr db::statement take_due_pages{"learning.take_due_pages", R"(
+    with due as (
+      select p.sweep_id, p.page, p.sent_at is not null as is_again from sweeps s join sweep_pages p using (sweep_id)
+      where s.course_id = $1::bigint and s.finished_at is null and p.done_at is null and p.retry_at <= now()
+        and p.page <= coalesce(s.last_page, p.page)
+      order by p.page limit $2::int for update of p skip locked),
+      sent as (
+      update sweep_pages p set retry_at = null, sent_at = now() from due
+      where p.sweep_id = due.sweep_id and p.page = due.page)
+    select * from due order by page)"};
 constexpr db::statement adopt_sweep{"learning.adopt_sweep",
     "update sweeps set term = $2::bigint, last_progress_at = now() where sweep_id = "
     "$1::uuid and finished_at is null"};
 constexpr db::statement count_outstanding{"learning.count_outstanding",
     "select count(*)::int as pages from sweep_pages p join sweeps s using (sweep_id) "
     "where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page)"};
-// Skips claimed pages, which are being worked on. The claim of a killed instance expires.
+// Skips pages that wait for their turn, and claimed pages. The claim of a killed instance expires.
 constexpr db::statement stuck_pages{"learning.stuck_pages", R"(
-    update sweep_pages p set failures = p.failures + 1, retry_at = null from sweeps s
-    where p.sweep_id = $1::uuid and s.sweep_id = p.sweep_id and p.done_at is null
+    update sweep_pages p set failures = p.failures + 1, retry_at = now() from sweeps s
+    where p.sweep_id = $1::uuid and s.sweep_id = p.sweep_id and p.done_at is null and p.retry_at is null
       and coalesce(p.claimed_until < now(), true) and p.page <= coalesce(s.last_page, p.page)
-    returning p.page, p.failures)"};
+    returning p.failures)"};
 
 constexpr db::statement give_up_request{"learning.give_up_request",
     "update sync_requests set finished_at = now(), outcome = 'failed', detail = $2::text "
@@ -128,7 +126,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
         and (p.claimed_until is null or p.claimed_until < now() or p.claimed_by = $3::uuid)
       returning s.course_id, s.is_first)
     select c.course_id, c.is_first, clock_timestamp() as claimed_at,
-      coalesce(h.failed_calls > 0 or h.token_state <> 'ok', true) as unwell,
+      coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as unwell,
       v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
 
@@ -168,6 +166,7 @@ constexpr db::statement good_sweep{"learning.good_sweep", R"(
       where r.course_id = $1::bigint)
     update courses set first_sweep_done_at = coalesce(first_sweep_done_at, now()),
       good_sweep_started_at = $2::timestamptz, good_sweep_ended_at = now(), last_page = $3::int,
+      progress_source = 'grade_book', grade_book_refused_since = null, needed_plan = '',
       last_sweep_good = true, students = $4::int, skipped_rows = $5::int,
       structure_due_at = case when structure_failures > 0 then least(structure_due_at, now())
       else structure_due_at end,
@@ -177,6 +176,8 @@ constexpr db::statement good_sweep{"learning.good_sweep", R"(
         and s.first_seen_at < $2::timestamptz and not exists (select from seen where seen.step_id = s.step_id)
       order by s.step_id) end
     where course_id = $1::bigint)"};
+constexpr db::statement end_refusal{"learning.end_grade_book_refusal",
+    "update courses set grade_book_refused_since = null where course_id = $1::bigint and grade_book_refused_since is not null"};
 constexpr db::statement bad_sweep{
     "learning.bad_sweep", "update courses set last_sweep_good = false where course_id = $1::bigint"};
 constexpr db::statement see_page_rows{"learning.see_page_rows",
@@ -201,19 +202,23 @@ constexpr db::statement postpone_page{"learning.postpone_page", R"(
       retry_at = greatest(b.paused_until, now() + interval '2 seconds') from call_budgets b
     where p.sweep_id = $1::uuid and p.page = $2::int and p.done_at is null and b.provider = 'stepik')"};
 
-std::vector<events::envelope> page_events(const base::uuid& sweep_id, std::int64_t course_id,
-    std::int64_t term, int first, int last, const events::cause& because)
+// Puts up to `count` due pages of a course into the outbox. Returns how many of them were sent before.
+int send_pages(
+    db::transaction& tx, std::int64_t course_id, int count, std::int64_t term, const events::cause& because)
 {
-    std::vector<events::envelope> out;
-    for (int page = first; page <= last; ++page) {
+    int again = 0;
+    std::vector<events::envelope> messages;
+    for (const auto& row : tx.exec(take_due_pages, course_id, count)) {
         events::sweep_page_due e;
-        e.sweep_id = sweep_id;
+        e.sweep_id = db::get<base::uuid>(row, "sweep_id");
         e.course_id = course_id;
-        e.page = page;
+        e.page = db::get<int>(row, "page");
         e.term = term;
-        out.push_back(events::wrap(service, e, because));
+        messages.push_back(events::wrap(service, e, because));
+        again += db::get<bool>(row, "is_again") ? 1 : 0;
     }
-    return out;
+    outbox::add_envelopes(tx, messages);
+    return again;
 }
 
 // True if this transaction ended the sweep.
@@ -285,11 +290,13 @@ void mark_done(db::transaction& tx, const page_claim& claim, const page_facts& f
         return;
     tx.exec(insert_pages, claim.sweep_id, scheduled + 1, wanted);
     tx.exec(extend_sweep, claim.sweep_id, wanted);
-    outbox::add_envelopes(tx, page_events(claim.sweep_id, db::get<std::int64_t>(row, "course_id"),
-                                  db::get<std::int64_t>(row, "term"), scheduled + 1, wanted, because));
+    // Beyond the expected end, pages are discovered one by one. Each takes the place of the page before it,
+    // because waiting for the next plan would limit the sweep to one page a second.
+    if (wanted == scheduled + 1)
+        send_pages(tx, claim.course.course_id, 1, db::get<std::int64_t>(row, "term"), because);
 }
 
-// One transaction of the schedule's leader: a function for each kind of find_due.
+// One transaction of the schedule's leader.
 struct schedule_run
 {
     db::transaction& tx;
@@ -311,8 +318,7 @@ struct schedule_run
 
     void start_sweep(std::int64_t course_id)
     {
-        const auto begun =
-            tx.exec(begin_sweep, course_id, static_cast<std::int64_t>(settings.sweep_every.count()));
+        const auto begun = tx.exec(begin_sweep, course_id);
         if (begun.empty())
             return;
         const auto course = begun[0];
@@ -325,39 +331,40 @@ struct schedule_run
         tx.exec(drop_old_pages, course_id);
         tx.exec(insert_sweep, sweep_id, course_id, term, db::get<bool>(course, "is_first"), expected, pages);
         tx.exec(insert_pages, sweep_id, 1, pages);
-        auto due = page_events(sweep_id, course_id, term, 1, pages, {});
-        std::move(due.begin(), due.end(), std::back_inserter(news));
         ++out.sweeps_begun;
     }
 
-    void ask_again(const base::uuid& sweep_id, std::int64_t course_id, int page)
+    void carry_out(const polling_plan& plan, const polling_demand& demand, const polled_courses& courses)
     {
-        news.push_back(page_events(sweep_id, course_id, term, page, page, {}).front());
-        ++out.pages_again;
+        std::map<std::int64_t, int> pages;
+        for (const auto& [course_id, student] : plan.calls) {
+            if (student) {
+                const auto& polled = courses.at(course_id);
+                out.readings.push_back({polled.course, *student, polled.sweep_seconds,
+                    demand.idle_for.at({course_id, *student})});
+            }
+            else
+                ++pages[course_id];
+        }
+        for (const auto& [course_id, count] : pages)
+            out.pages_again += send_pages(tx, course_id, count, term, {});
+        out.is_budget_used_up = std::ssize(plan.calls) >= demand.budget.free_calls();
     }
 
-    void rescue_sweep(const pqxx::row& row, std::int64_t course_id)
+    void rescue_sweep(const pqxx::row& row)
     {
         if (!outstanding)
             outstanding = db::get<int>(tx.exec(count_outstanding)[0], "pages");
         const auto patience = stuck_after(*outstanding, settings.requests_per_second);
-        if (std::chrono::seconds(db::get<int>(row, "page")) < patience)
+        if (std::chrono::seconds(db::get<int>(row, "stuck_seconds")) < patience)
             return;
         const auto sweep_id = db::get<base::uuid>(row, "id");
         bool failed = false;
-        std::vector<int> pages;
-        for (const auto& stuck : tx.exec(stuck_pages, sweep_id)) {
+        for (const auto& stuck : tx.exec(stuck_pages, sweep_id))
             failed |= !rest_after_failure(db::get<int>(stuck, "failures"));
-            pages.push_back(db::get<int>(stuck, "page"));
-        }
-        tx.exec(adopt_sweep, sweep_id,
-            term); // messages of an earlier leader are void from here on
-        if (failed) {
+        tx.exec(adopt_sweep, sweep_id, term); // messages of an earlier leader are void from here on
+        if (failed)
             end(tx, sweep_id, "failed", nullptr);
-            return;
-        }
-        for (const int page : pages)
-            ask_again(sweep_id, course_id, page);
     }
 
     void fail_request(const pqxx::row& row, std::int64_t course_id)
@@ -382,9 +389,10 @@ struct schedule_run
 
 sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(std::move(s)) {}
 
-async::task<schedule_report> sweep_store::schedule()
+async::task<schedule_report> sweep_store::schedule(std::set<enrolment_key> being_read)
 {
-    const auto body = [this](db::transaction& tx) {
+    const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
+    const auto body = [&](db::transaction& tx) {
         const auto lease = db::take_lease(tx, lease_name, settings_.instance, settings_.lease);
         if (!lease)
             return schedule_report{};
@@ -394,20 +402,22 @@ async::task<schedule_report> sweep_store::schedule()
             const auto course_id = db::get<std::int64_t>(row, "course_id");
             if (kind == "structure")
                 run.ask_for_structure(course_id);
-            else if (kind == "sweep")
-                run.start_sweep(course_id);
-            else if (kind == "page") {
-                const auto sweep_id = db::get<base::uuid>(row, "id");
-                tx.exec(wake_page, sweep_id, db::get<int>(row, "page"));
-                run.ask_again(sweep_id, course_id, db::get<int>(row, "page"));
-            }
             else if (kind == "stuck")
-                run.rescue_sweep(row, course_id);
+                run.rescue_sweep(row);
             else
                 run.fail_request(row, course_id);
         }
         if (!run.news.empty())
             outbox::add_envelopes(tx, run.news);
+        const auto courses = read_polled_courses(tx, settings_.sweep_seconds);
+        for (const auto& [course_id, course] : courses)
+            if (course.is_sweep_due)
+                run.start_sweep(course_id);
+        const auto demand = read_polling_demand(
+            tx, courses, {settings_.requests_per_second, settings_.concurrency}, being_read);
+        const auto plan = plan_calls(demand.courses, demand.budget, rotation_, now.count());
+        run.carry_out(plan, demand, courses);
+        rotation_ = plan.rotation; // if the transaction fails, a course loses one turn
         run.out.leads = true;
         run.out.term = lease->term;
         return run.out;
@@ -474,6 +484,8 @@ async::task<page_saved> sweep_store::save(
             // A page with a successor is full, so it gives the page size.
             tx.exec(see_page_rows, claim.course.course_id, rows_on_page);
         mark_done(tx, claim, facts, rows.because, out);
+        if (claim.was_unwell)
+            tx.exec(end_refusal, claim.course.course_id);
         return out;
     };
     co_return co_await pool_.transact(body);
@@ -505,6 +517,15 @@ async::task<void> sweep_store::fail(const page_claim& claim, bool for_good)
 {
     const auto body = [&](db::transaction& tx) { rest(tx, claim, for_good); };
     co_await pool_.transact(body);
+}
+
+async::task<bool> sweep_store::refused(const page_claim& claim, std::string needed_plan, bool is_admin)
+{
+    const auto body = [&](db::transaction& tx) {
+        end(tx, claim.sweep_id, "refused", nullptr);
+        return note_grade_book_refusal(tx, claim.course.course_id, needed_plan, is_admin);
+    };
+    co_return co_await pool_.transact(body);
 }
 
 async::task<void> sweep_store::abandon(const page_claim& claim)

@@ -1,10 +1,10 @@
 // Sweeps: starting them, claiming their pages, ending them.
 //
-// The leader begins sweeps and puts their pages into the outbox as sweep_page_due. It holds a row lease and
-// renews it in the same transaction, so a former leader writes nothing. Any instance may get a page: it
-// claims the page's row, reads the page from Stepik, and saves rows, passes, events and the page's done mark
-// in one transaction. A lost or duplicate page event is harmless: claims and done marks are per (sweep,
-// page), and the leader reschedules pages that make no progress.
+// The leader begins sweeps, and puts a page into the outbox as sweep_page_due when the polling policy gives
+// it a turn. It holds a row lease and renews it in the same transaction, so a former leader writes nothing.
+// Any instance may get a page: it claims the page's row, reads the page from Stepik, and saves rows, passes,
+// events and the page's done mark in one transaction. A lost or duplicate page event is harmless: claims and
+// done marks are per (sweep, page), and the leader reschedules pages that make no progress.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -12,6 +12,7 @@
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/events/sweep_page_due.hpp"
 #include "storage/course_row.hpp"
+#include "storage/polling_demand.hpp"
 #include "storage/rows.hpp"
 
 #include <chrono>
@@ -52,6 +53,8 @@ struct schedule_report
     int pages_again = 0;
     int structures_due = 0;
     int requests_given_up = 0;
+    std::vector<planned_reading> readings{}; // for the caller to make
+    bool is_budget_used_up = false;
 };
 
 class sweep_store
@@ -61,16 +64,17 @@ public:
     {
         std::string instance; // holder of the lease
         std::chrono::milliseconds lease{10'000};
-        std::chrono::seconds sweep_every{300};
+        std::optional<int> sweep_seconds; // empty: the polling policy decides
         double requests_per_second = 2;
+        int concurrency = 2;
     };
 
     sweep_store(db::pool& pool, settings s);
 
     // One tick of the schedule, one transaction: takes or renews the lease and, when this instance leads,
-    // puts everything that is due into the outbox. After a crash, the next tick of any instance finds the
-    // same things due.
-    async::task<schedule_report> schedule();
+    // starts what is due and plans the next calls, leaving out the students in `being_read`. After a crash,
+    // the next tick of any instance finds the same things due. Ticks of one instance must not overlap.
+    async::task<schedule_report> schedule(std::set<enrolment_key> being_read = {});
     // Deletes old sweeps, requests and cooldowns. Safe on any instance at any time.
     async::task<void> purge();
     async::task<void> step_down(); // clean stop: the next leader need not wait for the lease
@@ -96,12 +100,17 @@ public:
     // page is rescheduled after a backoff, until it has failed too often.
     async::task<void> fail(const page_claim& claim, bool for_good);
 
+    // Stepik refused the grade book, and the sweep ends. Returns true if the course is read with students' tokens
+    // (source_store.hpp).
+    async::task<bool> refused(const page_claim& claim, std::string needed_plan, bool is_admin);
+
     // The course was paused or taken out of the catalogue.
     async::task<void> abandon(const page_claim& claim);
 
 private:
     db::pool& pool_;
     settings settings_;
+    polling_rotation rotation_;
 };
 
 } // namespace coursegate::stepik_sync

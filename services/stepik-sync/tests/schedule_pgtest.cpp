@@ -43,17 +43,6 @@ TEST_CASE_METHOD(world, "a tick with nothing due changes nothing")
     CHECK(take_events().empty());
 }
 
-TEST_CASE_METHOD(world, "sweeps come at the course's own pace, or at the setting's")
-{
-    stub.add_student(ann);
-    first_contact();
-    sweep();
-    CHECK(value("select round(extract(epoch from sweep_due_at - now()) / 10) from courses") == "30");
-    connect("secret", "connected", 60);
-    sweep();
-    CHECK(value("select round(extract(epoch from sweep_due_at - now()) / 10) from courses") == "6");
-}
-
 TEST_CASE_METHOD(world, "a new course's first sweep waits for its structure, but not for ever")
 {
     tick();

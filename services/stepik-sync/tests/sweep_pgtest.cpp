@@ -466,10 +466,12 @@ TEST_CASE_METHOD(world, "a quarter of an hour of quiet keeps no message waiting 
     for (int i = 0; i < 20; ++i)
         stub.add_student(ann + i);
     first_contact();
+    sql("update courses set sweep_due_at = now()");
+    tick(); // before the pause, during which no page would be sent
     run([&]() { return one->budget.pause(15min); });
     const auto begin = std::chrono::steady_clock::now();
     const int before = stub.total_calls();
-    sweep();
+    deliver_work();
     CHECK(std::chrono::steady_clock::now() - begin < 10s);
     CHECK(stub.total_calls() == before);
     CHECK(value("select count(*) from sweep_pages p join call_budgets b on p.retry_at = b.paused_until "

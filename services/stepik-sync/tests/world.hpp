@@ -30,10 +30,12 @@ struct instance
           stepik(ex, web, budget, client_settings(stepik_url)), health(pool, std::chrono::seconds(300)),
           structure(pool, std::chrono::seconds(300)), sweeps(pool, sweep_settings(name)),
           requests(pool, std::chrono::seconds(30)), watch(health), students(pool, std::chrono::seconds(300)),
-          emails(pool, std::chrono::seconds(300)),
-          people(stepik, students, emails, structure, watch, keyring),
+          emails(pool, std::chrono::seconds(300)), tokens(pool, keyring),
+          reader(stepik, pool, tokens, keyring,
+              {{.client_id = "sign-in", .client_secret = base::secret("sign-in-secret")}}),
+          people(stepik, reader, students, emails, structure, watch, keyring),
           on_page(stepik, sweeps, structure, watch, keyring), on_structure(stepik, structure, watch, keyring),
-          on_connected(structure), on_sync(stepik, requests, watch, keyring)
+          on_connected(structure), on_sync(reader, requests, watch)
     {}
 
     static stepik_client::settings client_settings(const std::string& url)
@@ -62,6 +64,8 @@ struct instance
     connection_watch watch;
     lookup_store students;
     email_store emails;
+    token_store tokens;
+    student_reader reader;
     lookups people;
     on_sweep_page_due on_page;
     on_structure_sync_due on_structure;
@@ -184,7 +188,7 @@ public:
 
     void tick(instance* on = nullptr)
     {
-        run([&]() -> async::task<void> { co_await schedule_tick((on == nullptr ? one : on)->sweeps); });
+        run([&]() -> async::task<void> { co_await (on == nullptr ? one : on)->sweeps.schedule(); });
     }
 
     // Delivers the daemon's own messages until there are none; returns how many.
@@ -208,6 +212,13 @@ public:
         sql("update courses set sweep_due_at = now() - interval '1 second'");
         tick();
         deliver_work();
+        // Pages that the first page has announced wait for the next tick.
+        if (value("select count(*) from sweep_pages join sweeps using (sweep_id) "
+                  "where finished_at is null and sent_at is null") != "0")
+        {
+            tick();
+            deliver_work();
+        }
     }
 
     void first_contact()

@@ -13,8 +13,14 @@ create table courses (
     structure_mark text not null default '', -- differs when the course object says it was edited
     announce_structure boolean not null default true, -- tell the next reading even when nothing changed
     unreadable_lessons int not null default 0, -- lessons whose steps Stepik did not show
+    -- the source of progress (domain/source_choice.hpp)
+    progress_source text not null default 'grade_book' check (progress_source in ('grade_book', 'student_tokens')),
+    grade_book_refused_since timestamptz, -- the first refusal since a page of the grade book was last read
+    needed_plan text not null default '', -- the Stepik plan that includes the grade book, if Stepik names one
+    token_failures int not null default 0, -- consecutive failed readings with students' tokens
+    token_error text not null default '', -- of the last such reading
     -- sweeps
-    sweep_due_at timestamptz not null default now(),
+    sweep_due_at timestamptz not null default now(), -- a sweep is wanted ahead of its interval; 'infinity': none is
     learners_count int, -- as the course object says
     page_rows int not null default 20, -- rows of a full page of grades, as seen
     last_page int, -- pages of the last good sweep
@@ -107,6 +113,9 @@ create view v_steps as
     from stepik_steps s
     join stepik_lessons l using (course_id, lesson_id)
     where s.vanished_at is null and l.vanished_at is null;
+
+-- Courses in which only students who have connected Stepik are visible.
+create view v_token_courses as select course_id, needed_plan from courses where progress_source = 'student_tokens';
 
 create view v_covers as select course_id, cover_id, cover from covers;
 

@@ -19,7 +19,7 @@ create table sweeps (
     rows_skipped int not null default 0,
     passes int not null default 0,
     finished_at timestamptz,
-    outcome text check (outcome in ('good', 'failed', 'abandoned')),
+    outcome text check (outcome in ('good', 'failed', 'refused', 'abandoned')),
     check ((finished_at is null) = (outcome is null))
 );
 -- Two leaders that both believe in themselves can't both begin one.
@@ -34,7 +34,8 @@ create table sweep_pages (
     claimed_until timestamptz,
     done_at timestamptz,
     failures int not null default 0,
-    retry_at timestamptz, -- after a failure: the leader schedules it again
+    retry_at timestamptz default now(), -- the page waits for its turn from then on; null: its message is under way
+    sent_at timestamptz, -- when its last message was put into the outbox
     primary key (sweep_id, page)
 ) with (fillfactor = 70);
 create index sweep_pages_retry on sweep_pages (retry_at) where done_at is null and retry_at is not null;
@@ -94,7 +95,8 @@ create view v_course_health as
     cross join lateral (
         select coalesce(h.checked_at > now() - interval '3 minutes', false) as fresh) j
     left join lateral (
-        select * from sweeps where course_id = c.course_id order by started_at desc limit 1) s on true;
+        select * from sweeps where course_id = c.course_id and c.progress_source = 'grade_book'
+        order by started_at desc limit 1) s on true;
 
 -- The kind says who can help: the author, nobody, or the operator.
 create view v_faults as

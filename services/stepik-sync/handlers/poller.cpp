@@ -1,0 +1,67 @@
+#include "handlers/poller.hpp"
+
+#include "coursegate/log/log.hpp"
+#include "coursegate/metrics/metrics.hpp"
+#include "storage/student_activity.hpp"
+
+namespace coursegate::stepik_sync {
+
+namespace {
+
+void count_tick(const schedule_report& report)
+{
+    static auto& leads =
+        metrics::get_gauge("coursegate_stepik_leader", "1 where this instance leads the schedule");
+    static auto& again = metrics::get_counter("coursegate_stepik_pages_again_total",
+        "Pages that were scheduled again after a failure or a silence");
+    static auto& readings = metrics::get_counter(
+        "coursegate_stepik_polls_total", "Readings of single students that the schedule planned");
+    if (report.leads != (leads.value() > 0))
+        log::info(report.leads ? "this instance leads the schedule" : "another instance leads the schedule",
+            {{"term", report.term}});
+    leads.set(report.leads ? 1 : 0);
+    again.increment(report.pages_again);
+    readings.increment(static_cast<double>(report.readings.size()));
+    if (report.sweeps_begun + report.structures_due + report.requests_given_up > 0)
+        log::debug("scheduled", {{"sweeps", report.sweeps_begun}, {"structures", report.structures_due},
+                                    {"requests_given_up", report.requests_given_up}});
+}
+
+struct reading_guard
+{
+    ~reading_guard() { being_read.erase(key); }
+    std::set<enrolment_key>& being_read;
+    enrolment_key key;
+};
+
+} // namespace
+
+async::task<schedule_report> poller::tick(async::gate& background)
+{
+    auto report = co_await sweeps_.schedule(being_read_);
+    count_tick(report);
+    for (const auto& planned : report.readings) {
+        being_read_.emplace(planned.course.course_id, planned.stepik_user_id);
+        background.spawn("stepik-sync.poll", [this, planned] { return read(planned); });
+    }
+    co_return report;
+}
+
+// Errors are not reported here: the sweeps detect connection problems.
+async::task<void> poller::read(planned_reading planned)
+{
+    const reading_guard guard{being_read_, {planned.course.course_id, planned.stepik_user_id}};
+    try {
+        const auto saved = co_await reader_.refresh(planned.course, planned.stepik_user_id, lane::sweep);
+        const auto code = saved.has_value() ? std::error_code() : saved.error().code;
+        if (code == stepik_errc::rate_limited || code == stepik_errc::busy)
+            co_return; // the student stays due
+        const auto body = [&](db::transaction& tx) { note_reading(tx, planned, !saved.has_value()); };
+        co_await pool_.autocommit(body);
+    }
+    catch (const base::dependency_down&) {
+        // Other components report the outage, and the student stays due.
+    }
+}
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,37 @@
+// Runs the schedule, and reads the single students that it plans. Only the leader gets a plan, so instances
+// do not read the same student twice.
+//
+// A planned reading is not stored. After a crash before its progress commits, the student is still due, and
+// the next leader plans the reading again. Progress and its events commit together. A crash after that loses
+// only the student's longer backoff. A former leader's late reading is ignored or changes nothing.
+#pragma once
+
+#include "coursegate/async/gate.hpp"
+#include "handlers/student_reader.hpp"
+#include "storage/sweep_store.hpp"
+
+#include <set>
+
+namespace coursegate::stepik_sync {
+
+class poller
+{
+public:
+    poller(sweep_store& sweeps, student_reader& reader, db::pool& pool)
+        : sweeps_(sweeps), reader_(reader), pool_(pool)
+    {}
+
+    // One tick of the schedule. The readings run in `background`, because a timer that waits for Stepik
+    // makes the daemon unready. Throws base::dependency_down.
+    async::task<schedule_report> tick(async::gate& background);
+
+private:
+    async::task<void> read(planned_reading planned);
+
+    sweep_store& sweeps_;
+    student_reader& reader_;
+    db::pool& pool_;
+    std::set<enrolment_key> being_read_;
+};
+
+} // namespace coursegate::stepik_sync

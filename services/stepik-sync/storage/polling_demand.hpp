@@ -1,0 +1,47 @@
+// Reads the input of the polling policy (domain/polling_policy.hpp) in the leader's scheduling transaction.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+#include "domain/polling_policy.hpp"
+#include "storage/course_row.hpp"
+
+#include <map>
+#include <set>
+#include <utility>
+
+namespace coursegate::stepik_sync {
+
+using enrolment_key = std::pair<std::int64_t, std::int64_t>; // course id, Stepik user id
+
+struct polled_course
+{
+    course_row course;
+    int sweep_seconds = 0; // the interval that applies now
+    bool is_sweep_due = false;
+};
+using polled_courses = std::map<std::int64_t, polled_course>; // by id
+
+// The connected courses. `setting` is the daemon's explicit sweep interval in seconds; a course's own wins.
+polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setting);
+
+struct planned_reading
+{
+    course_row course;
+    std::int64_t stepik_user_id = 0;
+    int sweep_seconds = 0;
+    double idle_for = 0; // seconds since the student's results changed, or since their first reading
+};
+
+struct polling_demand
+{
+    polling_budget budget;
+    std::vector<course_demand> courses;       // sorted by id
+    std::map<enrolment_key, double> idle_for; // of each student in `courses`
+};
+
+// `configured` has the rate and the concurrency of the settings. Of each kind of student in a course, the
+// result has only as many as one plan can read.
+polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
+    const polling_budget& configured, const std::set<enrolment_key>& being_read);
+
+} // namespace coursegate::stepik_sync

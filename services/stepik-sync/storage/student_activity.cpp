@@ -1,0 +1,55 @@
+#include "storage/student_activity.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+#include <algorithm>
+
+namespace coursegate::stepik_sync {
+
+namespace {
+
+constexpr int max_retry_seconds = 30;
+
+// A student is working on the first unpassed lesson at or after the furthest one in which they have just
+// solved a task.
+constexpr db::statement mark_active{"learning.mark_active", R"(
+    with lessons as (
+      select lesson_id, gradable_steps, row_number() over (order by module_position, lesson_position) as place
+      from v_structure where course_id = $1::bigint and not vanished and gradable_steps > 0),
+      changed as (
+      select t.student, max(l.place) as place
+      from unnest($2::bigint[], $3::bigint[]) as t (student, lesson_id) left join lessons l using (lesson_id)
+      group by t.student)
+    update enrolments e set results_changed_at = greatest(e.results_changed_at, $4::timestamptz),
+      poll_backoff = 1, tasks_left = coalesce(case when c.place is null then e.tasks_left end, (
+        select coalesce(p.steps_total - p.steps_passed, l.gradable_steps) from lessons l
+        left join lesson_progress p
+          on p.course_id = $1::bigint and p.stepik_user_id = c.student and p.lesson_id = l.lesson_id
+        where l.place >= coalesce(c.place, 0) and p.passed is not true order by l.place limit 1))
+    from changed c where e.course_id = $1::bigint and e.stepik_user_id = c.student)"};
+
+// If the reading has found a change, the planned backoff is out of date.
+constexpr db::statement mark_polled{"learning.mark_polled", R"(
+    update enrolments set polled_at = now(), poll_not_before = now() + $4::int * interval '1 second',
+      poll_backoff = case when results_changed_at > now() - $5::int * interval '1 second' then 1
+        else $3::double precision end
+    where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
+
+} // namespace
+
+void note_activity(
+    db::transaction& tx, std::int64_t course_id, const changed_results& changed, base::time_point read_at)
+{
+    if (!changed.students.empty())
+        tx.exec(mark_active, course_id, changed.students, changed.lessons, read_at);
+}
+
+void note_reading(db::transaction& tx, const planned_reading& planned, bool has_failed)
+{
+    // After a failure, an active student is read later than usual, and an inactive one sooner.
+    tx.exec(mark_polled, planned.course.course_id, planned.stepik_user_id,
+        has_failed ? 1.0 : inactive_backoff(planned.idle_for),
+        has_failed ? std::min(planned.sweep_seconds, max_retry_seconds) : 0, active_seconds);
+}
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,197 @@
+// The polling policy gets the right facts from the database, and its plan is carried out.
+#include "world.hpp"
+
+#include "storage/student_activity.hpp"
+
+using namespace coursegate;
+using namespace coursegate::stepik_sync;
+
+namespace {
+
+constexpr std::int64_t ann = 900000101, bob = ann + 1;
+using student_ids = std::vector<std::int64_t>;
+
+struct polling_world : world
+{
+    polling_world()
+    {
+        stub.add_student(ann);
+        stub.add_student(bob);
+        stub.pass(bob, 101); // backfill is not activity
+        first_contact();
+        take_events();
+    }
+
+    void age_students(const std::string& time)
+    {
+        for (const std::string column :
+            {"last_read_at", "first_seen_at", "results_changed_at", "polled_at", "poll_not_before"})
+            sql("update enrolments set " + column + " = " + column + " - interval '" + time + "'");
+    }
+
+    student_ids planned(const std::set<enrolment_key>& being_read = {})
+    {
+        student_ids out;
+        for (const auto& r : run([&]() { return one->sweeps.schedule(being_read); }).readings)
+            out.push_back(r.stepik_user_id);
+        return out;
+    }
+
+    // One tick, and the readings that it has started.
+    void poll(instance& on)
+    {
+        poller schedule{on.sweeps, on.reader, on.pool};
+        async::gate background{loop.get_executor()};
+        run([&]() { return schedule.tick(background); });
+        run([&]() { return background.close(false); });
+    }
+
+    void solve(std::int64_t student, std::int64_t step)
+    {
+        stub.pass(student, step);
+        sweep();
+        age_students("1 minute");
+    }
+
+    bool is_swept_after(int seconds, sweep_store& sweeps)
+    {
+        sql("update sweeps set started_at = now() - interval '1 second' * " + std::to_string(seconds));
+        const int begun = run([&]() { return sweeps.schedule(); }).sweeps_begun;
+        deliver_work();
+        return begun == 1;
+    }
+};
+
+} // namespace
+
+TEST_CASE_METHOD(polling_world, "the leader reads a student for ten minutes after a change", "[polling]")
+{
+    solve(ann, 101);
+    CHECK(planned() == student_ids{ann});
+    CHECK(planned({{stub_stepik::course_id, ann}}).empty());
+    stub.pass(ann, 102);
+    poll(*add_instance("follower"));
+    CHECK(stub.asked_for_one == 0);
+    poll(*one);
+    CHECK(stub.asked_for_one == 1);
+    CHECK(passes().size() == 1);
+    age_students("9 minutes");
+    poll(*one);
+    CHECK(stub.asked_for_one == 2);
+    CHECK(passes().empty());
+    age_students("1 minute");
+    CHECK(planned().empty());
+}
+
+TEST_CASE_METHOD(polling_world, "the tasks left are those of the lesson that a student works on", "[polling]")
+{
+    stub.pass(ann, 210); // she has skipped lesson 20, which has one task
+    solve(bob, 102);     // lesson 20 is his next
+    CHECK(value("select string_agg(tasks_left::text, ' ' order by stepik_user_id) from enrolments") == "2 1");
+    CHECK(planned() == student_ids{bob, ann});
+    stub.pass(ann, 211);
+    solve(bob, 200);
+    CHECK(planned() == student_ids{ann, bob});
+}
+
+TEST_CASE_METHOD(polling_world, "a wrong submission is activity, and an author's edit is not", "[polling]")
+{
+    stub.find(ann).results["10-2"]["total_submissions"] = 1;
+    stub.find(bob).results["21-4"] = {{"step_id", 213}, {"is_passed", false}};
+    sweep();
+    age_students("1 minute");
+    CHECK(planned() == student_ids{ann});
+}
+
+TEST_CASE_METHOD(polling_world, "a student with an open page is read between the sweeps", "[polling]")
+{
+    age_students("10 seconds");
+    CHECK(planned().empty());
+    sql("insert into accounts.lookers values ('gateway', '{900000101}', now() + interval '1 hour')");
+    CHECK(planned() == student_ids{ann});
+    const std::string obstacle = GENERATE("update call_budgets set paused_until = now() + interval '1 hour'",
+        "update catalog.courses set state = 'paused'", "update enrolments set left_at = now()");
+    sql(obstacle);
+    CHECK(planned().empty());
+}
+
+TEST_CASE_METHOD(polling_world, "a failed reading is repeated later, and loses nothing", "[polling]")
+{
+    solve(ann, 101);
+    stub.pass(ann, 102);
+    http::response refusal;
+    refusal.status = 400;
+    stub.instead["/api/course-grades"] = {refusal};
+    poll(*one);
+    age_students("4 seconds");
+    CHECK(planned().empty());
+    age_students("30 seconds");
+    poll(*one);
+    CHECK(passes().size() == 1);
+}
+
+TEST_CASE_METHOD(
+    polling_world, "the sweep interval follows a course's activity, unless it is set", "[polling]")
+{
+    CHECK_FALSE(is_swept_after(60, one->sweeps));
+    CHECK(is_swept_after(90, one->sweeps));
+    sql("update catalog.courses set connected_at = now() - interval '1 hour'");
+    CHECK_FALSE(is_swept_after(270, one->sweeps));
+    CHECK(is_swept_after(300, one->sweeps));
+    solve(ann, 101);
+    CHECK(is_swept_after(90, one->sweeps));
+
+    auto settings = instance::sweep_settings("one");
+    settings.sweep_seconds = 300;
+    sweep_store with_setting{one->pool, settings};
+    CHECK_FALSE(is_swept_after(270, with_setting));
+    CHECK(is_swept_after(300, with_setting));
+    connect("secret", "connected", 60);
+    CHECK(is_swept_after(60, with_setting));
+}
+
+TEST_CASE_METHOD(polling_world, "a small course's sweep does not queue behind a large one's", "[polling]")
+{
+    auto settings = instance::sweep_settings("one");
+    settings.requests_per_second = 2;
+    sweep_store sweeps{one->pool, settings};
+    const auto sent = [&] {
+        run([&]() { return sweeps.schedule(); });
+        std::string out;
+        for (const auto& e : take_events({"sweep_page_due"}))
+            out += (e.data["course_id"] == 7 ? "small" : "large") + e.data["page"].dump() + " ";
+        return out;
+    };
+    sql("update courses set last_page = 500, sweep_due_at = now()");
+    CHECK(sent() == "large1 large2 large3 large4 ");
+    sql(R"(
+    insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_box)
+    select 7, title, state, source, stepik_client_id, stepik_client_secret_box from catalog.courses;
+    insert into courses (course_id, structure_read_at, last_page, last_sweep_good) values (7, now(), 3, true))");
+    CHECK(sent().empty());
+    sql("update sweep_pages set done_at = now() where sent_at is not null");
+    CHECK(sent() == "small1 small2 large5 large6 ");
+    sql("update sweep_pages set sent_at = sent_at - interval '20 seconds'"); // these messages were lost
+    CHECK(sent() == "small3 large7 large8 large9 ");
+}
+
+TEST_CASE_METHOD(
+    polling_world, "without a grade book, connected students are read less and less often", "[polling]")
+{
+    sql("update courses set progress_source = 'student_tokens'");
+    sql("insert into student_tokens (stepik_user_id, connection_id, connected_at) "
+        "values (900000101, gen_random_uuid(), now())");
+    CHECK(planned().empty());
+    age_students("100 hours");
+    const auto readings = run([&]() { return one->sweeps.schedule(); }).readings;
+    REQUIRE(readings.size() == 1);
+    database.owner().transact([&](db::transaction& tx) { note_reading(tx, readings[0], false); });
+    age_students("14 minutes"); // ten intervals of 90 s are 15 minutes
+    CHECK(planned().empty());
+    age_students("2 minutes");
+    CHECK(planned() == student_ids{ann});
+    sql("update student_tokens set lost_at = now()");
+    CHECK(planned().empty());
+    sql("update enrolments set results_changed_at = now()");
+    CHECK(planned().empty());
+}
