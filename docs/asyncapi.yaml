@@ -70,7 +70,7 @@ channels:
   notice_wanted.v1:
     description: >-
       A person shall be told something, once, in the right channel and hour.
-    x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, web-gateway, webhook-sender]
+    x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, stepik-sync, web-gateway, webhook-sender]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.notices}
       - {service: web-gateway, queue: web-gateway.feed}

@@ -5,6 +5,7 @@
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/accounts/stepik_arrivals.hpp"
+#include "storage/accounts/stepik_connections.hpp"
 #include "storage/accounts/telegram_links.hpp"
 #include "storage/accounts/telegram_questions.hpp"
 #include "storage/accounts/way_in_notices.hpp"
@@ -61,6 +62,7 @@ async::task<void> purge(db::pool& db)
     co_await purge_one(db, "telegram_questions", purge_telegram_questions);
     co_await purge_one(db, "mini_app_sign_ins", purge_app_sign_ins);
     co_await purge_one(db, "stepik_proofs", purge_stepik_proofs);
+    co_await purge_one(db, "stepik_connections", purge_stepik_connections);
     co_await purge_one(db, "left_chats", purge_left_chats);
     co_await purge_one(db, "questions", purge_questions);
     co_await purge_one(db, "team_invitations", purge_team_invitations);

@@ -74,6 +74,9 @@ public:
             say_why_none(out);
         else
             out.courses.front().is_first = true;
+        out.may_miss_courses =
+            !out.courses.empty() && can_connect() &&
+            std::ranges::none_of(view_.courses, [&](const student_course& c) { return must_connect(c); });
         return out;
     }
 
@@ -124,6 +127,8 @@ private:
     {
         if (first.is_at_the_door)
             return first.coming;
+        if (first.next && first.next->lesson.link == connect_stepik_path)
+            return first.next;
         if (first.video && !(first.next && first.next->lesson.solved > 0))
             return first.video;
         return first.next     ? first.next
@@ -148,8 +153,18 @@ private:
                (l.at == stage::wanted && (!p || (p->ok && !p->is_paused)));
     }
 
+    bool can_connect() const { return !link_stepik_.empty() && !view_.student.courses_to_connect.empty(); }
+    bool must_connect(const student_course& c) const { return view_.student.must_connect_for(c.course.id); }
+
     void say_why_none(told_courses& out) const
     {
+        if (can_connect()) {
+            out.sentence =
+                text(say("Connect Stepik once, so that we can see which lessons you have passed."));
+            out.action = text(say("Connect Stepik"));
+            out.link = connect_stepik_path;
+            return;
+        }
         if (view_.student.stepik_user_id) {
             out.sentence = text(say("None of the courses here lists you among its students on Stepik."));
             out.action =
@@ -180,11 +195,11 @@ private:
         out.last_read_at = c.enrolment ? c.enrolment->last_read_at : std::nullopt;
         const auto waits = view_.estimates.find(c.course.id);
         const bool teaches = c.enrolment && c.enrolment->is_teacher; // there are no results to read
-        out.may_check =
-            view_.student.stepik_user_id.has_value() && !teaches && waits == view_.estimates.end();
+        out.may_check = view_.student.stepik_user_id.has_value() && !teaches && !must_connect(c) &&
+                        waits == view_.estimates.end();
         if (waits != view_.estimates.end())
             out.check = waiting(waits->second);
-        else if (!teaches)
+        else if (!teaches && !must_connect(c))
             out.check = checked(c);
         whole.moves = whole.moves || waits != view_.estimates.end();
 
@@ -317,7 +332,7 @@ private:
 
     std::string freshness(const student_course& c) const
     {
-        if (!view_.student.stepik_user_id)
+        if (!view_.student.stepik_user_id || (!c.enrolment && must_connect(c)))
             return {};
         if (c.enrolment && c.enrolment->is_teacher)
             return {};

@@ -35,6 +35,7 @@ student_view view_of(const base::uuid& user_id, student_facts known)
     out.student.user_id = user_id;
     out.student.stepik_user_id = known.stepik_user_id;
     out.student.has_code = known.has_code;
+    out.student.courses_to_connect = std::move(known.courses_to_connect);
     out.courses = std::move(known.courses);
     return out;
 }
@@ -229,6 +230,7 @@ void judge_lesson(db::transaction& tx, trail& t)
     student_course there;
     if (who.user_id) {
         auto facts = facts_of_student(tx, *who.user_id, false);
+        t.student.courses_to_connect = facts->courses_to_connect;
         for (auto& known : facts->courses)
             if (known.course.id == c.id)
                 there = std::move(known);

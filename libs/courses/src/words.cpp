@@ -63,6 +63,12 @@ patterns patterns_of(stage s, const trail& t)
     case stage::not_enrolled:
         return {say("Stepik does not list you among the students of “{course}”."),
             say("Enrol in the course on Stepik with the account that is linked here.")};
+    case stage::not_connected:
+        return {
+            t.enrolment
+                ? say("We can't read your new results until you connect Stepik. Your open videos stay open.")
+                : say("Connect Stepik once, so that we can see which lessons you have passed."),
+            say("Connect Stepik")};
     case stage::left_course:
         return {say("You have left “{course}” on Stepik: what is open stays open, nothing new opens."),
             say("Enrol in the course again, and it goes on.")};
@@ -200,6 +206,8 @@ student_answer tell_student(
     if (s == stage::teaches && t.may_open_own)
         out.link = "/admin/students/" + base::to_string(*t.student.user_id) + "#course-" +
                    std::to_string(t.course.id);
+    if (s == stage::not_connected)
+        out.link = connect_stepik_path;
     if (s == stage::to_be_bought)
         out.link = way_in(t);
     if (s == stage::steps_missing) {

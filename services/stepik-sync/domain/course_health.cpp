@@ -13,6 +13,11 @@ using texts::say;
 constexpr int failures_worth_telling = 3;
 constexpr std::size_t most_steps_named = 5;
 
+bool lacks_grade_book(const connection_facts& f)
+{
+    return f.can_view_grades == false && !f.uses_student_tokens;
+}
+
 } // namespace
 
 std::string_view to_string(token_state s)
@@ -44,13 +49,33 @@ token_state token_state_from(std::string_view word)
 std::chrono::seconds overdue(const connection_facts& f, base::time_point now)
 {
     const bool has_key = f.token == token_state::ok || f.token == token_state::unknown;
-    if (f.is_paused || f.sweep_running || !has_key || !f.course_found || f.can_view_grades == false)
+    if (f.is_paused || f.sweep_running || !has_key || !f.course_found || lacks_grade_book(f))
         return std::chrono::seconds(0);
     const auto since = f.last_good_sweep_at.value_or(f.connected_at) + f.sweep_every;
     return std::max(std::chrono::seconds(0), std::chrono::duration_cast<std::chrono::seconds>(now - since));
 }
 
 namespace {
+
+void add_problems_of_source(const connection_facts& f, std::vector<problem>& out)
+{
+    if (f.uses_student_tokens && f.token_failures >= failures_worth_telling)
+        out.push_back({"student_tokens_failing",
+            {say("The results of students who have connected Stepik can't be read ({error}). The requests are "
+                 "repeated automatically, and nothing is lost."),
+                {{"error", f.token_error}}}});
+    if (!lacks_grade_book(f))
+        return;
+    phrase refusal{say("The owner of the Stepik application may not see this course's grade book: create the "
+                       "application from the account of the course's author, or make its owner a teacher or "
+                       "assistant of the course.")};
+    if (!f.needed_plan.empty())
+        refusal = {
+            say("Stepik now shows this course's grade book only with the plan “{plan}”. If that lasts for "
+                "15 minutes, each student will be asked to connect Stepik instead."),
+            {{"plan", f.needed_plan}}};
+    out.push_back({"grade_book_not_visible", refusal});
+}
 
 void add_problems_of_access(const connection_facts& f, std::vector<problem>& out)
 {
@@ -72,11 +97,7 @@ void add_problems_of_access(const connection_facts& f, std::vector<problem>& out
         out.push_back({"course_not_found",
             {say("Stepik does not know this course, or does not show it to the application's owner: check "
                  "the course's number (it stands in its address, stepik.org/course/<number>).")}});
-    if (f.can_view_grades == false)
-        out.push_back({"grade_book_not_visible",
-            {say("The owner of the Stepik application may not see this course's grade book: create the "
-                 "application from the account of the course's author, or make its owner a teacher or "
-                 "assistant of the course.")}});
+    add_problems_of_source(f, out);
     if (f.has_learners_group == false)
         out.push_back({"learners_not_visible",
             {say("Stepik does not show the list of this course's learners to the owner of the Stepik "

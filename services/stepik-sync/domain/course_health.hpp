@@ -34,7 +34,11 @@ struct connection_facts
     bool is_paused = false; // by the author; a pause is no fault
     token_state token = token_state::unknown;
     bool course_found = true;
-    std::optional<bool> can_view_grades;    // actions.view_grade_book of the course object
+    bool uses_student_tokens = false;
+    std::string needed_plan;             // the Stepik plan that includes the grade book, if Stepik names one
+    int token_failures = 0;              // consecutive failed readings with students' tokens
+    std::string token_error;             // of the last such reading
+    std::optional<bool> can_view_grades; // whether Stepik responded to the last request for them
     std::optional<bool> has_learners_group; // learners_group is not null
     int failed_calls = 0;                   // in a row
     std::optional<base::time_point> failing_since;

@@ -70,6 +70,7 @@ async::task<void> connection_watch::worked(std::int64_t course_id)
     n.last_call = health_note::call::worked;
     n.token = token_state::ok;
     n.course_found = true;
+    n.can_view_grades = true;
     tell(co_await store_.note(course_id, n));
 }
 
@@ -89,7 +90,6 @@ async::task<void> connection_watch::saw(std::int64_t course_id, const course_ans
     n.last_call = health_note::call::worked;
     n.token = token_state::ok;
     n.course_found = true;
-    n.can_view_grades = course.can_view_grades;
     n.has_learners_group = course.learners_group.has_value();
     tell(co_await store_.note(course_id, n));
 }

@@ -54,6 +54,10 @@ async::task<bool> on_sweep_page_due::read_page(
                     {{"course_id", course_id}, {"page", claim.page}});
             co_return is_beyond;
         }
+        if (code == stepik_errc::forbidden) {
+            co_await handle_refusal(claim, app, answer.error());
+            co_return false;
+        }
         if (!answer.has_value()) {
             co_await watch_->failed(claim.course, answer.error());
             co_await sweeps_->fail(claim, !may_pass_by_itself(answer.error()));
@@ -89,16 +93,34 @@ async::task<bool> on_sweep_page_due::read_page(
     co_return true;
 }
 
-async::task<void> on_sweep_page_due::look_at_course(const course_row& known, const application& app) const
+async::task<void> on_sweep_page_due::handle_refusal(
+    const page_claim& claim, const application& app, base::error refusal) const
+{
+    count_page("refused");
+    const auto course = co_await look_at_course(claim.course, app);
+    if (!course) {
+        co_await sweeps_->fail(claim, true);
+        co_return;
+    }
+    const bool uses_tokens = co_await sweeps_->refused(claim, course->needed_plan, course->is_admin);
+    if (uses_tokens)
+        co_await watch_->judge(app.course_id);
+    else
+        co_await watch_->failed(claim.course, refusal);
+}
+
+async::task<std::optional<course_answer>> on_sweep_page_due::look_at_course(
+    const course_row& known, const application& app) const
 {
     const auto course = co_await stepik_->course(app);
     if (!course.has_value()) {
         co_await watch_->failed(known, course.error());
-        co_return;
+        co_return std::nullopt;
     }
     co_await watch_->saw(app.course_id, *course);
     co_await structure_->course_seen(
         app.course_id, course->learners_count, course->learners_group, course->mark);
+    co_return *course;
 }
 
 } // namespace coursegate::stepik_sync

@@ -35,7 +35,11 @@ private:
         const page_claim& claim, const application& app, events::message_context& context) const;
     // Once per sweep: the course object shows the rights we have, how many learners there are, and whether
     // the course was edited.
-    async::task<void> look_at_course(const course_row& known, const application& app) const;
+    async::task<std::optional<course_answer>> look_at_course(
+        const course_row& known, const application& app) const;
+    // After a 403, the course object says why, which decides the course's source of progress.
+    async::task<void> handle_refusal(
+        const page_claim& claim, const application& app, base::error refusal) const;
 
     stepik_client* stepik_;
     sweep_store* sweeps_;

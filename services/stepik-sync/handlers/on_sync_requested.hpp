@@ -1,4 +1,4 @@
-// sync_requested: a person waits for one student's progress. Makes one call, ahead of every sweep, and always
+// sync_requested: a person waits for one student's progress. Reads it ahead of every sweep, and always
 // answers with sync_completed. There are no retries beyond those of the Stepik client.
 //
 // Crash before the request is stored, or before its answer: the redelivered message finds the request open
@@ -6,11 +6,10 @@
 // would save it, in the answer's transaction.
 #pragma once
 
-#include "clients/stepik_client.hpp"
-#include "coursegate/base/keyring.hpp"
 #include "coursegate/events/subscriptions.hpp"
 #include "coursegate/events/sync_requested.hpp"
 #include "handlers/connection_watch.hpp"
+#include "handlers/student_reader.hpp"
 #include "storage/request_store.hpp"
 
 namespace coursegate::stepik_sync {
@@ -18,17 +17,15 @@ namespace coursegate::stepik_sync {
 class on_sync_requested
 {
 public:
-    on_sync_requested(
-        stepik_client& stepik, request_store& requests, connection_watch& watch, const base::keyring& keys);
+    on_sync_requested(student_reader& reader, request_store& requests, connection_watch& watch);
 
     async::task<events::verdict> operator()(
         const events::sync_requested& e, events::message_context& context) const;
 
 private:
-    stepik_client* stepik_;
+    student_reader* reader_;
     request_store* requests_;
     connection_watch* watch_;
-    const base::keyring* keys_;
 };
 
 } // namespace coursegate::stepik_sync

@@ -11,7 +11,7 @@ namespace coursegate::stepik_sync {
 // byte to the commit.
 void count_rows(const rows_saved& saved, int malformed, const char* source,
     std::chrono::duration<double> since_last_byte);
-void count_page(const char* outcome); // "ok", "beyond", "postponed", "failed"
+void count_page(const char* outcome); // "ok", "beyond", "postponed", "refused", "failed"
 void count_sweep(const char* outcome, std::chrono::duration<double> took);
 
 } // namespace coursegate::stepik_sync

@@ -7,8 +7,9 @@
 namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(connection_facts, (),
-    (course_found, can_view_grades, has_learners_group, failed_calls, failing_since, rate_limited_until,
-        last_error, connected_at, sweep_running, lessons, unreadable_lessons, skipped_rows, doubted_absences))
+    (uses_student_tokens, needed_plan, token_failures, token_error, course_found, can_view_grades,
+        has_learners_group, failed_calls, failing_since, rate_limited_until, last_error, connected_at,
+        sweep_running, lessons, unreadable_lessons, skipped_rows, doubted_absences))
 
 namespace {
 
@@ -42,6 +43,7 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
       h.can_view_grades, h.has_learners_group, coalesce(h.failed_calls, 0) as failed_calls, h.failing_since,
       (select paused_until from call_budgets where provider = 'stepik' and paused_until > now()) as rate_limited_until,
       coalesce(h.last_error, '') as last_error,
+      c.progress_source = 'student_tokens' as uses_student_tokens, c.needed_plan, c.token_failures, c.token_error,
       c.good_sweep_ended_at, c.structure_read_at, c.unreadable_lessons, c.skipped_rows, c.doubted_absences,
       (select count(*) from stepik_lessons l where l.course_id = c.course_id and l.vanished_at is null)::int
       as lessons,

@@ -9,7 +9,7 @@
 
 namespace coursegate::stepik_sync {
 
-BOOST_DESCRIBE_STRUCT(lookup_turn, (), (stepik_user_id, absences, claimed_at))
+BOOST_DESCRIBE_STRUCT(lookup_turn, (), (stepik_user_id, absences))
 BOOST_DESCRIBE_STRUCT(absence_facts, (), (known, missing, listed, learners))
 
 namespace {
@@ -44,7 +44,7 @@ constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
       update lookups l set claimed_until = now() + interval '2 minutes' from next n
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
       returning l.course_id, l.stepik_user_id, l.absences)
-    select c.course_id, c.stepik_user_id, c.absences, clock_timestamp() as claimed_at,
+    select c.course_id, c.stepik_user_id, c.absences,
       v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from claimed c join catalog.v_courses v using (course_id))"};
 
@@ -118,17 +118,16 @@ async::task<std::optional<lookup_turn>> lookup_store::claim()
         if (rows.empty())
             return std::nullopt;
         auto out = db::read<lookup_turn>(rows[0]);
-        out.claimed_here = std::chrono::steady_clock::now();
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;
     };
     co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
 }
 
-async::task<rows_saved> lookup_store::present(const lookup_turn& turn, const rows_to_save& rows)
+async::task<rows_saved> lookup_store::present(const lookup_turn& turn, const student_reading& result)
 {
     const auto body = [&](db::transaction& tx) {
-        auto saved = save_rows(tx, rows);
+        auto saved = save_reading(tx, result);
         outbox::add_envelopes(tx, saved.events);
         // No sweep lists staff, so only a daily lookup notices when a person stops being staff.
         if (saved.teachers > 0)
@@ -173,6 +172,14 @@ async::task<absence> lookup_store::absent(const lookup_turn& turn, base::time_po
         return out;
     };
     co_return co_await pool_.transact(body);
+}
+
+async::task<void> lookup_store::not_connected(const lookup_turn& turn)
+{
+    const auto body = [&](db::transaction& tx) {
+        tx.exec(forget_lookup, turn.course.course_id, turn.stepik_user_id);
+    };
+    co_await pool_.transact(body);
 }
 
 async::task<void> lookup_store::refused(const lookup_turn& turn)

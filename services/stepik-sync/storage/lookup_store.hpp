@@ -8,7 +8,7 @@
 
 #include "coursegate/db/pool.hpp"
 #include "storage/course_row.hpp"
-#include "storage/rows.hpp"
+#include "storage/readings.hpp"
 
 #include <chrono>
 #include <optional>
@@ -19,14 +19,7 @@ struct lookup_turn
 {
     course_row course;
     std::int64_t stepik_user_id = 0;
-    int absences = 0;              // earlier answers without a row
-    base::time_point claimed_at{}; // the database's clock at claimed_here
-    std::chrono::steady_clock::time_point claimed_here{};
-
-    base::time_point database_time(std::chrono::steady_clock::time_point t) const
-    {
-        return claimed_at + std::chrono::duration_cast<base::duration>(t - claimed_here);
-    }
+    int absences = 0; // earlier answers without a row
 };
 
 enum class absence
@@ -44,11 +37,14 @@ public:
     // Claims the next lookup: students who were enrolled first, then those with the fewest absences.
     async::task<std::optional<lookup_turn>> claim();
 
-    async::task<rows_saved> present(const lookup_turn& turn, const rows_to_save& rows);
+    async::task<rows_saved> present(const lookup_turn& turn, const student_reading& result);
+    // The person has no usable token, so the lookup is dropped until they connect Stepik.
+    async::task<void> not_connected(const lookup_turn& turn);
     // `asked_at`: when the last byte of the empty answer arrived.
     async::task<absence> absent(const lookup_turn& turn, base::time_point asked_at);
 
-    // Stepik refused this lookup. Only this student backs off, longer each time, and all others go first.
+    // Stepik refused this lookup, or a token showed no enrolment. Only this student backs off, longer each time,
+    // and all others go first.
     async::task<void> refused(const lookup_turn& turn);
 
     // Stepik was unreachable or its answer was unreadable: postpones all of the course's lookups.

@@ -15,7 +15,7 @@ constexpr db::statement open_request{"learning.open_request", R"(
     with inserted as (
       insert into sync_requests (request_id, course_id, stepik_user_id, requested_by)
       values ($1::uuid, $2::bigint, $3::bigint, $4::text) on conflict (request_id) do nothing)
-    select coalesce(r.finished_at is not null, false) as answered, clock_timestamp() as opened_at,
+    select coalesce(r.finished_at is not null, false) as answered,
       v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from (select 1) one left join sync_requests r on r.request_id = $1::uuid
     left join catalog.v_courses v on v.course_id = $2::bigint)"};
@@ -77,8 +77,6 @@ async::task<request_turn> request_store::open(const events::sync_requested& e, e
             tx.exec(open_request, e.request_id, e.course_id, e.stepik_user_id, e.requested_by)[0];
         if (db::get<bool>(row, "answered"))
             return out;
-        out.opened_here = std::chrono::steady_clock::now();
-        out.opened_at = db::get<base::time_point>(row, "opened_at");
         out.course = read_course(row, e.course_id);
         if (tx.exec(start_check, e.course_id, e.stepik_user_id, e.request_id, cooldown).empty()) {
             const auto left = tx.exec(read_check, e.course_id, e.stepik_user_id, cooldown);
@@ -95,10 +93,11 @@ async::task<request_turn> request_store::open(const events::sync_requested& e, e
     co_return co_await pool_.transact(body);
 }
 
-async::task<rows_saved> request_store::checked(const events::sync_requested& e, const rows_to_save& rows)
+async::task<rows_saved> request_store::checked(
+    const events::sync_requested& e, const student_reading& result, events::cause because)
 {
     const auto body = [&](db::transaction& tx) {
-        auto saved = save_rows(tx, rows);
+        auto saved = save_reading(tx, result, because);
         std::vector<std::int64_t> lessons;
         for (const auto& [student, lesson] : saved.passes)
             if (student == e.stepik_user_id)
@@ -108,20 +107,21 @@ async::task<rows_saved> request_store::checked(const events::sync_requested& e, 
             detail = "A part of Stepik's answer could not be understood: " + saved.complaint + ".";
         if (saved.teachers > 0)
             detail = "On Stepik this account teaches the course; it has no progress of its own.";
-        finish(tx, e, saved.teachers > 0 ? "not_enrolled" : "checked", std::move(lessons), detail,
-            rows.because, std::move(saved.events));
+        if (!result.row)
+            detail = "On Stepik this account is not enrolled in the course.";
+        finish(tx, e, saved.teachers > 0 || !result.row ? "not_enrolled" : "checked", std::move(lessons),
+            detail, because, std::move(saved.events));
         return saved;
     };
     co_return co_await pool_.transact(body);
 }
 
-async::task<void> request_store::answer(
-    const events::sync_requested& e, std::string outcome, std::string detail, events::cause because)
+async::task<void> request_store::fail(
+    const events::sync_requested& e, std::string detail, events::cause because)
 {
     const auto body = [&](db::transaction& tx) {
-        if (outcome == "failed")
-            tx.exec(forget_check, e.course_id, e.stepik_user_id, e.request_id);
-        finish(tx, e, outcome, {}, detail.empty() ? std::nullopt : std::optional(detail), because);
+        tx.exec(forget_check, e.course_id, e.stepik_user_id, e.request_id);
+        finish(tx, e, "failed", {}, detail, because);
     };
     co_await pool_.transact(body);
 }

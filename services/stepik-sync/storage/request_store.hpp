@@ -8,7 +8,7 @@
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/events/sync_requested.hpp"
 #include "storage/course_row.hpp"
-#include "storage/rows.hpp"
+#include "storage/readings.hpp"
 
 #include <chrono>
 #include <optional>
@@ -25,13 +25,6 @@ struct request_turn
     };
     state what = state::answered;
     course_row course;
-    base::time_point opened_at{}; // the database's clock at opened_here
-    std::chrono::steady_clock::time_point opened_here{};
-
-    base::time_point database_time(std::chrono::steady_clock::time_point t) const
-    {
-        return opened_at + std::chrono::duration_cast<base::duration>(t - opened_here);
-    }
 };
 
 class request_store
@@ -43,13 +36,13 @@ public:
     // within the cooldown is answered at once; a redelivery of the same request is not held back.
     async::task<request_turn> open(const events::sync_requested& e, events::cause because);
 
-    // The row was read: saves it as a sweep would and answers "checked", in one transaction. Staff have no
-    // progress, so their answer is "not_enrolled", with a sentence.
-    async::task<rows_saved> checked(const events::sync_requested& e, const rows_to_save& rows);
+    // Saves the reading and answers "checked", in one transaction. For staff, who have no progress, and for
+    // a person without a row, the answer is "not_enrolled", with a sentence.
+    async::task<rows_saved> checked(
+        const events::sync_requested& e, const student_reading& result, events::cause because);
 
-    // "not_enrolled" or "failed", with a sentence.
-    async::task<void> answer(
-        const events::sync_requested& e, std::string outcome, std::string detail, events::cause because);
+    // Answers "failed", with a sentence.
+    async::task<void> fail(const events::sync_requested& e, std::string detail, events::cause because);
 
 private:
     db::pool& pool_;

@@ -209,6 +209,19 @@ TEST_CASE("who has an account but not this course sees what anybody does, and wh
         seen(s.command(start)), Contains("/site. If it is not offered there, ask an admin of the site."));
 }
 
+TEST_CASE("a student of a free course is asked to connect Stepik", "[telegram][free]")
+{
+    school s;
+    const auto connect = Contains("[🔗 Connect Stepik](https://site.example/connect/stepik)");
+    CHECK_THAT(seen(s.command(start)), !connect);
+    s.sql("update learning.courses set progress_source = 'student_tokens'");
+    CHECK_THAT(seen(s.command(start)), connect && Contains("Your open videos stay open."));
+    CHECK_THAT(seen(s.press("lesson_5_504")), connect);
+    CHECK_THAT(seen(s.press("lesson_5_501")), !connect);
+    s.sql("delete from learning.enrolments; delete from access.grants");
+    CHECK_THAT(seen(s.command(start)), connect && Contains("Connect Stepik once"));
+}
+
 TEST_CASE("a link to a lesson opens its card, whichever course it is in", "[telegram]")
 {
     school s;

@@ -45,6 +45,8 @@ struct course_health
     std::optional<base::time_point> last_structure_at{};
     std::optional<std::string> last_error{};
     std::optional<base::time_point> checked_at{};
+    // Set if progress is read with students' own tokens: the plan that includes the grade book, or empty.
+    std::optional<std::string> grade_book_plan{};
     int students = 0;
     int pages_done = 0;
     int pages_expected = 0;

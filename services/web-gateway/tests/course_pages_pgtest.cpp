@@ -279,7 +279,7 @@ TEST_CASE("the owner of a free course connects it, and is told who will be visib
     o.as(R"({"role": "author", "course_id": 5})");
     o.elsewhere.is_free = true;
     const auto try_keys = [&] {
-        return o.g.call("POST", "/v1/courses/10/try-keys",
+        return o.ask("POST", "/v1/courses/10/try-keys",
             R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})");
     };
     CHECK(try_keys().size("/faults") == 0); // the flag is off, but Stepik responds

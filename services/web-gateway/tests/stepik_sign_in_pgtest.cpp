@@ -299,3 +299,56 @@ TEST_CASE("who has linked the wrong Stepik account is told so, and changes it")
     CHECK(again.status == 303);
     CHECK(s.g.one("select id from accounts.users where stepik_user_id = 903") == id);
 }
+
+TEST_CASE("a sign-in stores the Stepik tokens encrypted, for as long as the account is linked", "[free]")
+{
+    school_by_stepik s;
+    auto b = s.visitor();
+    s.sign_in("stepik", b, "900");
+    const auto id = s.whose(b);
+    REQUIRE(s.g.count("accounts.v_stepik_tokens where position('of-900' in access_token_box) = 0") == 1);
+
+    SECTION("unlinking deletes them")
+    {
+        s.g.sql("update accounts.users set google_sub = 'g'");
+        CHECK(b.post("/profile/identities/stepik/unlink", {{"csrf", b.csrf()}}).status == 303);
+        CHECK(s.g.count("accounts.stepik_connections") == 0);
+    }
+    SECTION("erasure deletes them")
+    {
+        CHECK(b.post("/profile/delete", {{"csrf", b.csrf()}}).status == 200);
+        CHECK(s.g.count("accounts.stepik_connections") == 0);
+    }
+    SECTION("a merge moves them with the link")
+    {
+        const auto other = s.create("vera@example.org");
+        s.g.sql("update accounts.users set email_proved_at = now()");
+        REQUIRE(s.g.call("POST", "/v1/users/" + other + "/merge",
+                       R"({"reason": "x", "dry_run": false, "from": "900"})")
+                    .status == 200);
+        CHECK(s.g.one("select user_id from accounts.v_stepik_tokens") == other);
+    }
+    SECTION("those of a person without an account are not published")
+    {
+        auto stranger = s.visitor();
+        s.sign_in("stepik", stranger, "902");
+        CHECK(s.g.one("select array_agg(stepik_user_id) from accounts.v_stepik_tokens") == "{900}");
+    }
+}
+
+TEST_CASE("a student whose token was lost is asked to connect, and is then read at once", "[free]")
+{
+    school_by_stepik s;
+    s.g.sql("insert into learning.courses (course_id, progress_source) values (5, 'student_tokens')");
+    auto b = s.visitor();
+    s.sign_in("stepik", b, "900");
+    CHECK(b.get("/connect/stepik?next=/profile").header("Location") == "/profile");
+
+    s.g.sql("insert into learning.student_tokens (stepik_user_id, connection_id, connected_at, lost_at) "
+            "select stepik_user_id, connection_id, now(), now() from accounts.stepik_connections");
+    CHECK(b.get("/connect/stepik").says("href=\"/login/stepik"));
+    s.elsewhere.learns_in[900] = {5};
+    s.sign_in("stepik", b, "900");
+    CHECK(b.get("/connect/stepik").status == 303);
+    CHECK(s.g.last_event("sync_requested").at("/data/stepik_user_id") == "900");
+}

@@ -78,6 +78,7 @@ public:
     std::int64_t id = 0;
     std::int64_t owner = 0;
     std::int64_t learners_group = 0;
+    bool is_free = false; // Stepik's plan "basic", which has no grade book
     std::string title;
 
     const std::vector<section>& sections() const { return sections_; }

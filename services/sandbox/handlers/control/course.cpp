@@ -44,10 +44,12 @@ http::response add_course(world& w, const http::request& r)
     asked.project_key = f.text("boomstream_api_key").value_or("");
     asked.title = f.text("title").value_or("");
     asked.same_lessons = f.flag("same_lessons").value_or(false);
+    const bool is_free = f.flag("free").value_or(false);
     f.finish();
     const auto made = w.add_course(asked);
     if (!made)
         refuse(made.error().detail.starts_with("course") ? "course" : "client_id", made.error());
+    (*made)->course.is_free = is_free;
     return answer(course_line(w, **made), 201);
 }
 
@@ -156,6 +158,25 @@ http::response remove_lesson(world& w, const http::request& r)
     return answer(json{{"removed", lesson_id}});
 }
 
+http::response set_plan(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& c = classroom_of(w, f);
+    const bool is_free = f.flag("free").value_or(true);
+    f.finish();
+    c.course.is_free = is_free;
+    return answer(json{{"free", is_free}});
+}
+
+http::response revoke_tokens(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const auto user = f.required_integer("user", 1, any_id);
+    f.finish();
+    w.revoke_tokens(user);
+    return answer(json{{"tokens", 0}});
+}
+
 http::response expire_tokens(world& w, const http::request&)
 {
     w.expire_tokens();
@@ -188,7 +209,9 @@ std::vector<http::route> course_routes(world& w)
         {"POST", "course/move-lesson", move_lesson},
         {"POST", "course/remove-step", remove_step},
         {"POST", "course/remove-lesson", remove_lesson},
+        {"POST", "course/plan", set_plan},
         {"POST", "expire-tokens", expire_tokens},
+        {"POST", "revoke-tokens", revoke_tokens},
         {"POST", "reset", reset},
     };
     return control_routes(w, all);

@@ -18,7 +18,7 @@ public:
     ~stepik_api();
 
     // GET /api/{object} and /api/{object}/{id}: courses, sections, units, lessons, steps, course-grades,
-    // members, groups, users, classes, students, stepics, email-addresses. Another object: 404.
+    // progresses, members, groups, users, classes, students, stepics, email-addresses. Another object: 404.
     http::response get(const http::request& r, response_notes& about);
 
     // POST /api/course-grades/{id}/refresh: the row catches up with a staleness delay. Other posts: 405.

@@ -26,6 +26,15 @@ json subscriptions(const std::string& type, std::int64_t id)
     return json::array({"31-" + tail, "30-" + tail});
 }
 
+// As in a recorded response to the owner of a free course.
+void restrict_to_basic_plan(json& course)
+{
+    course["course_type"] = "basic";
+    course["is_paid"] = false;
+    for (const auto* action : {"view_grade_book", "manage_permissions", "edit_reports", "edit_lti"})
+        course["actions"][action] = {{"enabled", false}, {"needs_plan", "enterprise"}};
+}
+
 } // namespace
 
 std::string stepik_time(base::time_point t)
@@ -57,7 +66,7 @@ bool stepik_objects::is_staff(const caller& c, const sandbox::course& of) const
 
 bool stepik_objects::may_see_grades(const caller& c, const sandbox::course& of) const
 {
-    return is_staff(c, of) && w_.settings.grade_book_enabled;
+    return is_staff(c, of) && !of.is_free && w_.settings.grade_book_enabled;
 }
 
 bool stepik_objects::knows_learners(const caller& c, const sandbox::course& of) const
@@ -109,8 +118,11 @@ std::optional<json> stepik_objects::course(std::int64_t id, const caller& c) con
     out["canonical_url"] = "https://stepik.org/course/" + text + "/";
     out["title"] = from.title;
     out["slug"] = slug(from.title, id);
-    if (const auto* const e = room->grades.find(c.account); e != nullptr && !e->has_left)
+    if (const auto* const e = room->grades.find(c.account); e != nullptr && !e->has_left) {
         out["enrollment"] = id;
+        if (e->is_teacher)
+            out["actions"]["assist_course"] = "#";
+    }
     if (!from.sections().empty() && !from.sections().front().lessons.empty()) {
         out["first_lesson"] = from.sections().front().lessons.front().id;
         out["first_unit"] = from.sections().front().lessons.front().unit;
@@ -121,6 +133,10 @@ std::optional<json> stepik_objects::course(std::int64_t id, const caller& c) con
                 action["enabled"] = true;
         out["actions"]["view_grade_book"]["enabled"] = w_.settings.grade_book_enabled;
         out["actions"]["view_grade_book_page"]["enabled"] = w_.settings.grade_book_enabled;
+        for (const auto* action : {"assist_course", "admin_course"})
+            out["actions"][action] = "#";
+        if (from.is_free)
+            restrict_to_basic_plan(out);
         out["progress"] = "78-" + text;
         // A course's group ids are 10,000 apart: learners, testers, moderators, …
         std::int64_t offset = 0;

@@ -60,7 +60,7 @@ message invoice_message(const turn& t, const nlohmann::json& bought, std::int64_
 async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card& c, message& card)
 {
     const bool is_for_stranger = !t.known && with.has_mini_app; // the Mini App makes the account
-    if (!is_for_stranger && (!t.known || !c.leads_to_site()))
+    if (!is_for_stranger && (!t.known || !c.leads_to_shop()))
         co_return;
     const wanted_lesson wanted{c.course_id, c.module_id, c.lesson.id};
     const auto look = [&](db::transaction& tx) { return find_star_offer(tx, wanted); };

@@ -56,6 +56,11 @@ private:
             out_.html += "\n\n";
         if (m_.checks.size() > 1 && course != view_.courses.end())
             out_.html += "📚 " + bold(course->course.name()) + "\n";
+        if (course != view_.courses.end() && view_.student.must_connect_for(c.course_id)) {
+            out_.html += html(v_, say("Stepik is not connected."));
+            add_what_is_missing(*course);
+            return;
+        }
         if (c.outcome != "checked" || course == view_.courses.end()) {
             out_.html += html(v_, not_checked(c));
             return;

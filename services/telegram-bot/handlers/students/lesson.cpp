@@ -40,7 +40,8 @@ public:
                                                      : link_to(label, c_.link)});
         }
         if (c_.leads_to_site() && !site_.empty())
-            rows.push_back({leading_to(with_, c_.link, "🛒 " + c_.action, is_group_)});
+            rows.push_back(
+                {leading_to(with_, c_.link, (c_.asks_to_connect() ? "🔗 " : "🛒 ") + c_.action, is_group_)});
         std::vector<button> row;
         const bool is_on_stepik = !c_.link.empty() && !c_.to_author && !c_.leads_to_site();
         row.push_back(link_to(v_.text(say("The lesson on Stepik")),

@@ -58,7 +58,7 @@ void add_next(message& to, const turn& t, const std::optional<lesson_card>& next
         to.html += ", " + html(t.voice, say("step {step} on Stepik"),
                               {{"step", next->link.substr(at + before_step.size())}});
     else
-        to.html += "\n" + escaped(next->action);
+        to.html += "\n" + escaped(next->asks_to_connect() ? next->sentence : next->action);
     to.rows.push_back(
         {press("👉 " + next->lesson.title, callback("lesson", {next->course_id, next->lesson.id}))});
 }
@@ -209,6 +209,9 @@ message menu_page(const tools& with, const turn& t, const visible_courses& s, st
     else
         out = all.size() == 1 ? modules_message(with, t, s, *all.front(), 0, greeting)
                               : courses_message(t, s, all, page, greeting);
+    if (s.must_connect && !with.site.empty())
+        out.rows.push_back({leading_to(
+            with, std::string(courses::connect_stepik_path), "🔗 " + t.voice.text(say("Connect Stepik")))});
     add_places(out, with, t);
     return out;
 }
@@ -218,6 +221,9 @@ std::string why_not_own(const turn& t, const visible_courses& s)
 {
     if (s.is_own || !t.known)
         return {};
+    if (s.must_connect)
+        return html(t.voice, say("Connect Stepik once, so that we can see which lessons you have passed.")) +
+               "\n\n";
     return (t.known->has_stepik
                    ? html(t.voice, say("None of the courses here lists you among its students on Stepik."))
                    : no_stepik(t)) +

@@ -98,7 +98,7 @@ outline outline_of(const texts::voice& v, const courses::student_view& all, cons
     out.title = c.course.name();
     out.end = courses::tell_end(v, c);
     out.certificate = courses::tell_certificate(v, c.certificate);
-    const bool can_do_something = all.student.stepik_user_id.has_value();
+    const bool can_do_something = all.student.stepik_user_id || all.student.must_connect_for(c.course.id);
     courses::each_lesson(all, c, [&](const courses::seen_lesson& l) {
         const auto& about = l.t.lesson;
         if (out.modules.empty() || out.modules.back().id != about.module_id) {
@@ -116,7 +116,7 @@ outline outline_of(const texts::voice& v, const courses::student_view& all, cons
             out.unseen->position = m.lessons.size() - 1;
         }
         // A lesson to solve comes before a lesson to buy.
-        const bool is_next = !out.next || (out.next->leads_to_site() && l.at != courses::stage::to_be_bought);
+        const bool is_next = !out.next || (out.next->leads_to_shop() && l.at != courses::stage::to_be_bought);
         if (can_do_something && is_next && l.seen == look::locked)
             if (auto card = card_of(v, l); !card.link.empty() && !card.to_author) {
                 card.position = m.lessons.size() - 1;

@@ -60,7 +60,9 @@ struct lesson_card
     bool to_author = false; // the action is to write to the author, at `link`
     std::vector<courses::media_part> parts;
 
-    bool leads_to_site() const { return !to_author && link.starts_with('/'); } // to a page of ours: the shop
+    bool leads_to_site() const { return !to_author && link.starts_with('/'); }
+    bool asks_to_connect() const { return link == courses::connect_stepik_path; }
+    bool leads_to_shop() const { return leads_to_site() && !asks_to_connect(); }
 };
 
 struct outline

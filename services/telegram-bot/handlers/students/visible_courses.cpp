@@ -37,6 +37,8 @@ async::task<visible_courses> find_visible_courses(tools& with, const turn& t, st
         else
             out.view = co_await courses::look_at_courses(with.db, t.known->user_id);
         out.is_own = true;
+        out.must_connect = std::ranges::any_of(
+            out.view.student.courses_to_connect, [&](std::int64_t id) { return t.bot.speaks_of(id); });
         if (wanted == 0 ? !out.courses_of(t.bot).empty() : out.course(t.bot, wanted) != nullptr)
             co_return out;
     }

@@ -53,6 +53,7 @@ struct identity
     std::vector<std::string> verified_emails{};
     std::string first_name;
     std::string last_name;
+    std::vector<std::int64_t> stepik_courses{}; // connected courses in which Stepik has enrolled the person
 };
 
 } // namespace coursegate::web_gateway

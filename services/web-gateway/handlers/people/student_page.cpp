@@ -512,7 +512,7 @@ async::task<http::response> site_as_student_page(gateway& g, http::request& requ
     std::erase_if(told.courses, [&](const told_course& c) { return !rights_of(who).sees(c.course_id); });
     const auto show_to_staff = [&](told_lesson& l) {
         l.path = lesson_path(student, l.course_id, l.lesson_id);
-        if (l.link == own_page)
+        if (l.link == own_page || l.link == courses::connect_stepik_path)
             l.link.clear();
     };
     for (auto& c : told.courses) {

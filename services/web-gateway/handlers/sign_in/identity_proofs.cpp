@@ -4,6 +4,7 @@
 #include "domain/sign_in/session.hpp"
 #include "domain/sign_in/telegram_widget.hpp"
 #include "storage/accounts/stepik_arrivals.hpp"
+#include "storage/accounts/stepik_connections.hpp"
 #include "storage/sign_in/sign_in_attempts.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -162,7 +163,14 @@ async::task<base::result<stepik_visitor>> prove_by_stepik(const gateway& g, cons
     const auto code = code_in(request);
     if (!code.has_value())
         co_return code.error();
-    co_return co_await g.providers.stepik->redeem(*code, g.providers.callback_of(identity_provider::stepik));
+    auto came =
+        co_await g.providers.stepik->redeem(*code, g.providers.callback_of(identity_provider::stepik));
+    if (!came.has_value())
+        co_return came;
+    // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
+    auto save = [&](db::transaction& tx) { save_stepik_connection(tx, g.keys, came->who.id, came->tokens); };
+    co_await g.db.transact(save);
+    co_return came;
 }
 
 async::task<base::result<identity>> prove(
@@ -174,8 +182,9 @@ async::task<base::result<identity>> prove(
         auto came = co_await prove_by_stepik(g, request);
         if (!came.has_value())
             co_return came.error();
-        const std::vector<std::int64_t> no_courses;
-        const auto with_emails = co_await g.providers.stepik->look_closer(std::move(*came), no_courses);
+        auto list = [](db::transaction& tx) { return token_courses(tx); };
+        const auto course_ids = co_await g.db.transact(list);
+        const auto with_emails = co_await g.providers.stepik->look_closer(std::move(*came), course_ids);
         co_return identity_of(with_emails);
     }
     const auto code = code_in(request);

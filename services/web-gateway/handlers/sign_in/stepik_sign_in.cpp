@@ -12,6 +12,7 @@
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/stepik_arrivals.hpp"
+#include "storage/accounts/stepik_connections.hpp"
 #include "storage/catalog/catalog.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -83,13 +84,17 @@ async::task<http::response> came_by_stepik(
     std::vector<std::int64_t> courses;
     auto body = [&](db::transaction& tx) {
         is_known = is_proved_stepik_account(tx, v.who.id);
+        if (is_known) {
+            courses = token_courses(tx); // sweeps find the enrolments in all others
+            return;
+        }
         courses.clear();
         for (const auto& c : list_courses(tx))
             courses.push_back(c.id);
     };
     co_await g.db.transact(body);
     auto who = v.who;
-    if (!is_known)
+    if (!is_known || !courses.empty())
         who = co_await g.providers.stepik->look_closer(std::move(v), std::move(courses));
     co_return co_await come_in(g, request, std::move(who), std::move(next), false, is_new);
 }

@@ -238,6 +238,8 @@ public:
     {
         if (name == "moves")
             return std::string_view(all_.moves ? "true" : "false");
+        if (name == "may_miss_courses")
+            return all_.may_miss_courses && !seen_as_;
         if (name == "nothing")
             return all_.courses.empty();
         if (name == "sentence")

@@ -176,6 +176,36 @@ create table stepik_proofs (
 );
 create index stepik_proofs_by_age on stepik_proofs (expires_at);
 
+-- The tokens from a person's last sign-in with Stepik, with which stepik-sync reads courses without a grade book.
+-- They count only while an account has proved this Stepik id.
+create table stepik_connections (
+    stepik_user_id bigint primary key,
+    connection_id uuid not null, -- new with each sign-in
+    connected_at timestamptz not null,
+    access_token_box bytea not null,
+    refresh_token_box bytea not null,
+    expires_at timestamptz not null -- of the access token
+);
+
+-- Published for stepik-sync alone.
+create view v_stepik_tokens as
+    select c.*, u.id as user_id from stepik_connections c join users u using (stepik_user_id)
+    where u.stepik_proved_at is not null and u.deleted_at is null;
+
+create view v_stepik_connections as select stepik_user_id, connection_id from v_stepik_tokens;
+
+-- A trigger covers every way in which a link ends: unlinking, erasure, a change by staff. It is deferred because a
+-- merge moves the Stepik id from one account to another within its transaction.
+create function delete_unlinked_connection() returns trigger language plpgsql as $$
+begin
+    delete from accounts.stepik_connections where stepik_user_id = old.stepik_user_id
+        and not exists (select from accounts.v_stepik_tokens where stepik_user_id = old.stepik_user_id);
+    return null;
+end $$;
+create constraint trigger delete_unlinked_connection after update of stepik_user_id, stepik_proved_at on users
+    deferrable initially deferred for each row when (old.stepik_proved_at is not null)
+    execute function delete_unlinked_connection();
+
 -- Changes of sign-in methods of which the person has not been notified yet: one row a person, and what follows soon
 -- joins it.
 create table way_in_notices (

@@ -53,7 +53,8 @@ constexpr db::statement select_awaited{"accounts.invited_email_among",
     "select email from guests.v_awaited_emails where email = any ($1::text[]) order by email limit 1"};
 
 constexpr db::statement select_unread{"accounts.courses_without_student", R"(
-    select c.course_id from unnest($2::bigint[]) as c (course_id) where not exists
+    select c.course_id from unnest($2::bigint[]) as c (course_id)
+    where c.course_id in (select course_id from learning.v_token_courses) or not exists
       (select from learning.v_enrolments e where e.course_id = c.course_id
         and e.stepik_user_id = $1 and e.left_at is null))"};
 
@@ -155,14 +156,6 @@ base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& b
     return id;
 }
 
-// Requests a sync of new enrolments at once, so they need not wait for the next sweep.
-void read_new_enrolments(
-    db::transaction& tx, const actor& by, const stepik_account& who, const base::uuid& user_id)
-{
-    for (const auto& r : tx.exec(select_unread, who.id, who.courses))
-        request_sync(tx, by, db::get<std::int64_t>(r, "course_id"), who.id, user_id);
-}
-
 std::optional<stepik_proof> proof_in(const pqxx::result& rows)
 {
     if (rows.empty())
@@ -187,7 +180,18 @@ identity identity_of(const stepik_account& who)
     out.subject = std::to_string(who.id);
     out.shown = out.subject;
     out.verified_emails = who.emails;
+    out.stepik_courses = who.courses;
     return out;
+}
+
+void request_enrolment_syncs(
+    db::transaction& tx, const actor& by, const identity& who, const base::uuid& user_id)
+{
+    if (who.stepik_courses.empty())
+        return;
+    const std::int64_t id = std::stoll(who.subject);
+    for (const auto& r : tx.exec(select_unread, id, who.stepik_courses))
+        request_sync(tx, by, db::get<std::int64_t>(r, "course_id"), id, user_id);
 }
 
 bool is_proved_stepik_account(db::transaction& tx, std::int64_t stepik_user_id)
@@ -229,7 +233,7 @@ stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, 
     else if (account && !account->is_proved && out.how == stepik_standing::comes_in)
         claim(tx, by, account->id, who);
     if (out.how == stepik_standing::comes_in)
-        read_new_enrolments(tx, by, who, out.user_id);
+        request_enrolment_syncs(tx, by, identity_of(who), out.user_id);
     return out;
 }
 
@@ -260,8 +264,9 @@ void link_proved_stepik(db::transaction& tx, const actor& by, const base::uuid& 
     const auto account = account_of(tx, proof->who);
     owner_proof shown;
     shown.session_id = session_id;
-    if (account && account->id == user_id)
-        link_identity(tx, by, user_id, identity_of(proof->who), shown);
+    const auto who = identity_of(proof->who);
+    if (account && account->id == user_id && link_identity(tx, by, user_id, who, shown) == linking::linked)
+        request_enrolment_syncs(tx, by, who, user_id);
 }
 
 int purge_stepik_proofs(db::transaction& tx, int most)

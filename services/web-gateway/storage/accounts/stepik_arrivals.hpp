@@ -49,7 +49,11 @@ struct stepik_newcomer
 
 identity identity_of(const stepik_account& who);
 
-// Whether this Stepik id is already proved for an account. If so, no further calls to Stepik are needed.
+// Requests a sync of those of `who.stepik_courses` that are new to us, or are read with the person's own token.
+void request_enrolment_syncs(
+    db::transaction& tx, const actor& by, const identity& who, const base::uuid& user_id);
+
+// Whether this Stepik id is already proved for an account.
 bool is_proved_stepik_account(db::transaction& tx, std::int64_t stepik_user_id);
 
 // Claims or creates the account as needed. Two concurrent calls get the same account.

@@ -103,6 +103,7 @@ struct told_courses
     std::vector<told_course> courses;
     std::optional<told_lesson> next{}; // the first lesson that waits for the student
     bool moves = false;                // a lesson or a check is in progress: poll again soon
+    bool may_miss_courses = false;     // further courses may appear when the student connects Stepik
     std::string sentence;              // why there is no course
     std::string action;
     std::string link; // where to do it; may be empty

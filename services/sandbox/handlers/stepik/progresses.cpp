@@ -1,0 +1,55 @@
+#include "handlers/stepik/progresses.hpp"
+
+#include "domain/text.hpp"
+#include "handlers/stepik/lists.hpp"
+#include "handlers/stepik/responses.hpp"
+
+namespace coursegate::sandbox {
+
+namespace {
+
+constexpr std::string_view step_type = "77-";
+
+nlohmann::ordered_json progress_in(const step& task, const enrolment& student)
+{
+    const bool is_passed = task.slot >= 0 && student.shown.test(task.slot);
+    const int passed = is_passed ? 1 : 0;
+    nlohmann::ordered_json viewed;
+    if (is_passed && student.viewed_at)
+        viewed = std::to_string(
+            std::chrono::floor<std::chrono::seconds>(student.viewed_at->time_since_epoch()).count());
+    return {{"id", std::string(step_type) + std::to_string(task.id)}, {"last_viewed", viewed},
+        {"score", passed * task.worth}, {"cost", task.worth}, {"n_steps", 1}, {"n_steps_attempted", passed},
+        {"n_steps_passed", passed}, {"is_attempted", is_passed}, {"is_passed", is_passed},
+        {"is_exam_mode", false}};
+}
+
+} // namespace
+
+http::response own_progresses(world& w, const http::request& r, std::int64_t account)
+{
+    if (account == 0)
+        return not_authenticated();
+    const auto requested = ids_of(r);
+    if (std::ssize(requested) > w.settings.max_ids)
+        return detail(w.settings.too_many_ids_status, "Too many ids.");
+    std::vector<std::int64_t> step_ids;
+    for (const auto& id : requested)
+        if (id.starts_with(step_type))
+            step_ids.push_back(to_integer(id.substr(step_type.size())).value_or(0));
+    for (const auto& room : w.classrooms())
+        room->grades.catch_up(w.now());
+    return list(
+        r, w.settings, "progresses", step_ids, [&](std::int64_t id) -> std::optional<nlohmann::ordered_json> {
+            for (const auto& room : w.classrooms()) {
+                const auto* const student = room->grades.find(account);
+                if (student == nullptr || student->has_left)
+                    continue;
+                if (const auto* const task = room->course.find_step(id).step)
+                    return progress_in(*task, *student);
+            }
+            return std::nullopt;
+        });
+}
+
+} // namespace coursegate::sandbox

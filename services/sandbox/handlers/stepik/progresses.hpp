@@ -1,0 +1,12 @@
+// GET /api/progresses?ids[]=77-STEP: the caller's own progress in steps.
+#pragma once
+
+#include "coursegate/http/server.hpp"
+#include "domain/stage/world.hpp"
+
+namespace coursegate::sandbox {
+
+// Omits the steps of courses in which `account` is not enrolled, and ids of any other type.
+http::response own_progresses(world& w, const http::request& r, std::int64_t account);
+
+} // namespace coursegate::sandbox

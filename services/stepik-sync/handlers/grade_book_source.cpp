@@ -1,0 +1,30 @@
+#include "handlers/grade_book_source.hpp"
+
+#include "handlers/connection_watch.hpp"
+
+namespace coursegate::stepik_sync {
+
+async::task<base::result<student_reading>> grade_book_source::read(const reading_context& context, lane l)
+{
+    const auto app = unseal(keys_, context.course);
+    if (!app.has_value())
+        co_return app.error();
+    const auto response = co_await stepik_.grades_of(*app, context.stepik_user_id, l);
+    if (!response.has_value())
+        co_return response.error();
+
+    student_reading out;
+    out.context = context;
+    out.last_byte_at = response->last_byte_at;
+    for (const auto& row : response->page.rows) {
+        if (row.user != context.stepik_user_id)
+            continue;
+        out.results = parse_results(row.results);
+        out.row = row;
+        out.row->results = {}; // pointed into the response
+    }
+    out.is_unreadable = !out.row && response->page.malformed > 0;
+    co_return out;
+}
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,19 @@
+// A way to read one student's progress from Stepik. Both sources produce the same kind of row, so they share the
+// rule for "passed", the storage and the events.
+#pragma once
+
+#include "clients/call_lanes.hpp"
+#include "storage/readings.hpp"
+
+namespace coursegate::stepik_sync {
+
+class progress_source
+{
+public:
+    virtual ~progress_source() = default;
+
+    // Stores no progress, so a crash only costs the calls. Errors: stepik_errc.
+    virtual async::task<base::result<student_reading>> read(const reading_context& context, lane l) = 0;
+};
+
+} // namespace coursegate::stepik_sync

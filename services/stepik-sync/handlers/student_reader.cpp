@@ -1,0 +1,65 @@
+#include "handlers/student_reader.hpp"
+
+#include "coursegate/outbox/outbox.hpp"
+#include "handlers/progress_metrics.hpp"
+
+namespace coursegate::stepik_sync {
+
+student_reader::student_reader(
+    stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys, const settings& s)
+    : pool_(pool), grade_book_(stepik, keys),
+      student_tokens_(stepik, token_refresh(stepik, tokens, s.sign_in), keys, s.sweep_every)
+{}
+
+progress_source& student_reader::source_of(const reading_context& context)
+{
+    if (context.uses_token)
+        return student_tokens_;
+    return grade_book_;
+}
+
+async::task<base::result<student_reading>> student_reader::read(
+    const course_row& course, std::int64_t stepik_user_id, lane l)
+{
+    const auto load = [&](db::transaction& tx) { return load_reading_context(tx, course, stepik_user_id); };
+    const auto context = co_await pool_.transact(load);
+    auto result = co_await source_of(context).read(context, l);
+    if (result.has_value() || !context.uses_token)
+        co_return result;
+    co_return co_await report_token_failure(course.course_id, result.error());
+}
+
+async::task<base::error> student_reader::report_token_failure(std::int64_t course_id, base::error error)
+{
+    if (error.code == stepik_errc::not_connected || error.code == stepik_errc::busy ||
+        error.code == stepik_errc::rate_limited)
+        co_return error;
+    const auto body = [&](db::transaction& tx) { note_token_failure(tx, course_id, error.detail); };
+    co_await pool_.transact(body);
+    if (!may_pass_by_itself(error))
+        error.code = stepik_errc::refused;
+    co_return error;
+}
+
+async::task<rows_saved> student_reader::save(const student_reading& result)
+{
+    const auto body = [&](db::transaction& tx) {
+        auto saved = save_reading(tx, result);
+        outbox::add_envelopes(tx, saved.events);
+        return saved;
+    };
+    co_return co_await pool_.transact(body);
+}
+
+async::task<base::result<rows_saved>> student_reader::refresh(
+    const course_row& course, std::int64_t stepik_user_id, lane l)
+{
+    const auto result = co_await read(course, stepik_user_id, l);
+    if (!result.has_value())
+        co_return result.error();
+    auto saved = co_await save(*result);
+    count_rows(saved, 0, "look", std::chrono::steady_clock::now() - result->last_byte_at);
+    co_return saved;
+}
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,42 @@
+// Reads one student from the source of progress that is stored for the course.
+#pragma once
+
+#include "handlers/grade_book_source.hpp"
+#include "handlers/token_source.hpp"
+
+namespace coursegate::stepik_sync {
+
+class student_reader
+{
+public:
+    struct settings
+    {
+        application sign_in; // the Stepik application that students authorise
+        std::chrono::seconds sweep_every{300};
+    };
+
+    student_reader(stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys,
+        const settings& s);
+
+    // Errors: stepik_errc. Whatever Stepik refuses to a student's token is `refused` or `not_connected`, so that
+    // the other codes always describe the author's application or Stepik itself.
+    async::task<base::result<student_reading>> read(
+        const course_row& course, std::int64_t stepik_user_id, lane l);
+
+    // Saves progress and its events in one transaction. After a crash before it, the next reading finds the same.
+    async::task<rows_saved> save(const student_reading& result);
+
+    // read() and save().
+    async::task<base::result<rows_saved>> refresh(
+        const course_row& course, std::int64_t stepik_user_id, lane l);
+
+private:
+    progress_source& source_of(const reading_context& context);
+    async::task<base::error> report_token_failure(std::int64_t course_id, base::error error);
+
+    db::pool& pool_;
+    grade_book_source grade_book_;
+    token_source student_tokens_;
+};
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,35 @@
+// Reads one student's enrolment and progress with the student's own token, usually in one call.
+#pragma once
+
+#include "clients/stepik_client.hpp"
+#include "handlers/progress_source.hpp"
+#include "handlers/token_refresh.hpp"
+
+namespace coursegate::stepik_sync {
+
+class token_source final : public progress_source
+{
+public:
+    // A known enrolment is checked again after twelve times `sweep_every`: an hour by default.
+    token_source(stepik_client& stepik, token_refresh tokens, const base::keyring& keys,
+        std::chrono::seconds sweep_every)
+        : stepik_(stepik), tokens_(std::move(tokens)), keys_(keys), max_enrolment_age_(12 * sweep_every)
+    {}
+
+    async::task<base::result<student_reading>> read(const reading_context& context, lane l) override;
+
+private:
+    // Each of these fills in a part of `out`, and returns the error that prevented it.
+    using failure = std::optional<base::error>;
+    async::task<failure> read_with(const student_access& student, student_reading& out, lane l);
+    async::task<failure> read_enrolment(const student_access& student, student_reading& out, lane l);
+    async::task<failure> read_joining_date(student_reading& out, lane l);
+    async::task<failure> read_tasks(const student_access& student, student_reading& out, lane l);
+
+    stepik_client& stepik_;
+    token_refresh tokens_;
+    const base::keyring& keys_;
+    std::chrono::seconds max_enrolment_age_;
+};
+
+} // namespace coursegate::stepik_sync

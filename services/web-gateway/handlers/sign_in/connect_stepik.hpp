@@ -1,0 +1,11 @@
+// Asks a student to connect Stepik, for courses whose grade book the author can't read.
+#pragma once
+
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /connect/stepik?next=: redirects to `next` if the student is connected already, or no course needs it.
+async::task<http::response> connect_stepik_page(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,52 @@
+// free_course.mjs SITE PICTURES GIVEN: the browser's part of tests/e2e/test_free_course.py.
+import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
+import { assertAccessibleOn } from './axe.mjs';
+import { forgetCookies, onEachScreen } from './browser.mjs';
+import { signIn } from './sign_in.mjs';
+
+const [site, pictures, given] = process.argv.slice(2);
+const { course, lessons, people, sandbox } = JSON.parse(given);
+await mkdir(pictures, { recursive: true });
+
+async function control(path, body) {
+  const response = await fetch(`${sandbox}/control/${path}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
+  assert.ok(response.ok, await response.text());
+}
+
+await onEachScreen(site, async (page, screen) => {
+  const user = people[screen].stepik;
+  const connectButton = page.getByRole('link', { name: 'Connect Stepik' }).first();
+  const waitUntilOpen = (lesson) => page.locator(`[data-lesson="${course}-${lesson}"][data-state=open]`).waitFor({ state: 'attached' });
+  const inspect = async (name) => {
+    await assertAccessibleOn(screen, page, name);
+    assert.ok(await page.evaluate(() => document.scrollingElement.scrollWidth <= window.innerWidth), `${name} is too wide`);
+    await page.screenshot({ path: `${pictures}/free-course-${screen}-${name}.png`, scale: 'css' });
+  };
+  const consent = async () => {
+    await page.getByText('Continue on Stepik').click();
+    await page.locator(`button[name=allow][value="${user}"]`).click();
+  };
+
+  await control('pass', { course, user, lesson: lessons[0] });
+  await signIn(page, site, '/dashboard', people[screen]);
+  await connectButton.click();
+  await page.getByText('only with your permission').waitFor();
+  await inspect('connect');
+  await consent();
+  await waitUntilOpen(lessons[0]);
+
+  await control('revoke-tokens', { user });
+  await control('pass', { course, user, lesson: lessons[1] });
+  await connectButton.waitFor();
+  await waitUntilOpen(lessons[0]);
+  await inspect('reconnect');
+  await connectButton.click();
+  await consent();
+  await waitUntilOpen(lessons[1]);
+
+  await forgetCookies(page);
+  await signIn(page, site, `/admin/courses/${course}`, people.author);
+  await page.getByText('You see only the students who have connected Stepik.').waitFor();
+  await inspect('author');
+}, [], [sandbox]);
