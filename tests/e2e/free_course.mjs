@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';
 import { forgetCookies, onEachScreen } from './browser.mjs';
-import { signIn } from './sign_in.mjs';
+import { signIn, signInByLink } from './sign_in.mjs';
 
 const [site, pictures, given] = process.argv.slice(2);
 const { course, lessons, people, sandbox } = JSON.parse(given);
@@ -38,7 +38,10 @@ await onEachScreen(site, async (page, screen) => {
 
   await control('revoke-tokens', { user });
   await control('pass', { course, user, lesson: lessons[1] });
-  await connectButton.waitFor();
+  // The page would show the button only at its next periodic update.
+  for (const deadline = Date.now() + 120_000; (await connectButton.count()) === 0; await page.reload()) {
+    assert.ok(Date.now() < deadline, 'the student was never asked to connect again');
+  }
   await waitUntilOpen(lessons[0]);
   await inspect('reconnect');
   await connectButton.click();
@@ -46,7 +49,8 @@ await onEachScreen(site, async (page, screen) => {
   await waitUntilOpen(lessons[1]);
 
   await forgetCookies(page);
-  await signIn(page, site, `/admin/courses/${course}`, people.author);
+  await signInByLink(page, site, people.author.email);
+  await page.goto(`${site}/admin/courses/${course}`);
   await page.getByText('You see only the students who have connected Stepik.').waitFor();
   await inspect('author');
 }, [], [sandbox]);

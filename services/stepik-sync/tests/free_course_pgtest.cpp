@@ -233,15 +233,14 @@ TEST_CASE_METHOD(free_course, "neither a clean stop nor a wrong key loses a stud
     stub.access_tokens.clear();
     run([&]() -> async::task<void> {
         async::gate background(loop.get_executor());
-        bool is_refreshing = false;
+        async::signal refreshing(loop.get_executor()), stopping(loop.get_executor());
         stub.during_token = [&]() -> async::task<void> {
-            is_refreshing = true;
-            while (!background.is_closing())
-                co_await async::sleep_for(std::chrono::milliseconds(1));
+            refreshing.set();
+            co_await stopping.wait_for(std::chrono::hours(1));
         };
         background.spawn("test.read", [this]() -> async::task<void> { co_await read_in(one); });
-        while (!is_refreshing)
-            co_await async::sleep_for(std::chrono::milliseconds(1));
+        co_await refreshing.wait_for(std::chrono::hours(1));
+        stopping.set(); // the stub resumes only after close() has cancelled the reading
         co_await background.close();
     });
     REQUIRE(value("select refreshes from student_tokens") == "1");
