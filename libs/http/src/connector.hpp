@@ -18,21 +18,24 @@ public:
 
     // Tries each path until `end`. Returns null if none works, with the reason in `why`. No byte of a request
     // has been sent then. Throws operation_aborted when it is cancelled.
-    async::task<std::shared_ptr<transport>> connect(host& target, destination to, host::time_point end, std::string& why);
+    async::task<std::shared_ptr<transport>> connect(
+        host& target, destination to, host::time_point end, std::string& why);
 
 private:
     struct path
     {
         boost::asio::ip::tcp::endpoint first_hop;
         const outbound_proxy* proxy = nullptr; // null: `first_hop` is the target
-        std::string tunnel_to{}; // the name or address that the proxy is asked for
+        std::string tunnel_to{};               // the name or address that the proxy is asked for
     };
 
     host& host_of(const outbound_proxy& proxy);
     async::task<std::vector<path>> direct_paths(host& target, host::time_point end, std::string& why) const;
-    async::task<std::vector<path>> proxied_paths(host& target, const outbound_proxy& proxy, host::time_point end, std::string& why);
+    async::task<std::vector<path>> proxied_paths(
+        host& target, const outbound_proxy& proxy, host::time_point end, std::string& why);
     // Returns "" once `socket` leads to the target, or else the reason.
-    async::task<std::string> reach(boost::asio::ip::tcp::socket& socket, const path& via, const url& where, host::time_point end) const;
+    async::task<std::string> reach(
+        boost::asio::ip::tcp::socket& socket, const path& via, const url& where, host::time_point end) const;
 
     async::executor executor_;
     client_settings settings_;

@@ -46,8 +46,8 @@ const outbound_proxy* outbound_proxies::choose(destination to, std::string_view 
         return nullptr;
     if (to == destination::telegram && telegram)
         return &*telegram;
-    const bool is_bypassed = std::ranges::any_of(
-        bypass, [&](const std::string& name) { return host_name == name || host_name.ends_with("." + name); });
+    const bool is_bypassed = std::ranges::any_of(bypass,
+        [&](const std::string& name) { return host_name == name || host_name.ends_with("." + name); });
     return general && !is_bypassed ? &*general : nullptr;
 }
 

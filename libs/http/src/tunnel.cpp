@@ -19,7 +19,8 @@ constexpr std::size_t max_proxy_header_bytes = 16 * 1024;
 std::string connect_request(const outbound_proxy& proxy, const std::string& name, const std::string& port)
 {
     const bool is_ipv6 = name.find(':') != std::string::npos;
-    auto out = fmt::format("CONNECT {0}:{1} HTTP/1.1\r\nHost: {0}:{1}\r\n", is_ipv6 ? "[" + name + "]" : name, port);
+    auto out =
+        fmt::format("CONNECT {0}:{1} HTTP/1.1\r\nHost: {0}:{1}\r\n", is_ipv6 ? "[" + name + "]" : name, port);
     if (!proxy.credentials.empty())
         out += "Proxy-Authorization: Basic " + proxy.credentials.expose() + "\r\n";
     return out + "\r\n";
@@ -37,8 +38,8 @@ int status_of_proxy(std::string_view received)
 
 } // namespace
 
-async::task<std::string> open_tunnel(
-    asio::ip::tcp::socket& socket, const outbound_proxy& proxy, std::string target_host, std::string target_port)
+async::task<std::string> open_tunnel(asio::ip::tcp::socket& socket, const outbound_proxy& proxy,
+    std::string target_host, std::string target_port)
 {
     boost::system::error_code ec;
     const auto sent = connect_request(proxy, target_host, target_port);
@@ -46,8 +47,8 @@ async::task<std::string> open_tunnel(
     // In both HTTP and TLS the client speaks first, so this reads no byte of the target's.
     std::string received;
     if (!ec)
-        co_await asio::async_read_until(socket, asio::dynamic_buffer(received, max_proxy_header_bytes), "\r\n\r\n",
-            asio::redirect_error(asio::use_awaitable, ec));
+        co_await asio::async_read_until(socket, asio::dynamic_buffer(received, max_proxy_header_bytes),
+            "\r\n\r\n", asio::redirect_error(asio::use_awaitable, ec));
     if (ec)
         co_return "no complete response to CONNECT: " + ec.message();
     const int status = status_of_proxy(received);
@@ -56,7 +57,8 @@ async::task<std::string> open_tunnel(
     if (status == 0)
         co_return "the response to CONNECT is not HTTP";
     const bool is_about_login = status == 401 || status == 407;
-    co_return fmt::format("{} (status {})", is_about_login ? "the credentials are missing or wrong" : "the tunnel was refused", status);
+    co_return fmt::format("{} (status {})",
+        is_about_login ? "the credentials are missing or wrong" : "the tunnel was refused", status);
 }
 
 } // namespace coursegate::http

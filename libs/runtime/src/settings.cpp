@@ -60,7 +60,8 @@ void hide_password(std::string_view url)
         log::never_print(base::secret{std::move(*decoded)});
 }
 
-std::optional<http::outbound_proxy> read_proxy(environment& env, const std::string& name, const std::string& meaning)
+std::optional<http::outbound_proxy> read_proxy(
+    environment& env, const std::string& name, const std::string& meaning)
 {
     const auto url = env.secret(name, meaning, false);
     if (url.empty())
@@ -78,14 +79,16 @@ std::optional<http::outbound_proxy> read_proxy(environment& env, const std::stri
 std::vector<std::string> read_proxy_bypass(environment& env)
 {
     auto list = base::lowered(env.text("OUTBOUND_PROXY_BYPASS",
-        "hosts that are reached without OUTBOUND_PROXY_URL, comma separated; a name includes its subdomains", ""));
+        "hosts that are reached without OUTBOUND_PROXY_URL, comma separated; a name includes its subdomains",
+        ""));
     std::ranges::replace(list, ',', ' ');
     std::istringstream names(list);
     std::vector<std::string> out;
     for (std::string name; names >> name;) {
         const bool has_port = std::ranges::count(name, ':') == 1; // an IPv6 address has more colons
         if (has_port || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_:") != name.npos)
-            env.fault("OUTBOUND_PROXY_BYPASS may hold only host names and IP addresses, without ports or patterns");
+            env.fault(
+                "OUTBOUND_PROXY_BYPASS may hold only host names and IP addresses, without ports or patterns");
         out.push_back(name.starts_with('.') ? name.substr(1) : name);
     }
     return out;
@@ -181,7 +184,8 @@ base::secret read_secret_key(environment& env)
 
 http::outbound_proxies read_outbound_proxies(environment& env)
 {
-    return {read_proxy(env, "OUTBOUND_PROXY_URL", "HTTP proxy for all external services: http://user:password@host:port; empty: none"),
+    return {read_proxy(env, "OUTBOUND_PROXY_URL",
+                "HTTP proxy for all external services: http://user:password@host:port; empty: none"),
         read_proxy(env, "TELEGRAM_PROXY_URL", "HTTP proxy for Telegram alone; empty: OUTBOUND_PROXY_URL"),
         read_proxy_bypass(env)};
 }
