@@ -4,7 +4,6 @@
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/runtime/daemon.hpp"
-#include "coursegate/runtime/settings.hpp"
 
 #include <fmt/format.h>
 
@@ -27,7 +26,7 @@ void print_usage(std::FILE* out)
         "AMQP_CA_FILE for amqps\n"
         "  AMQP_URL_<DAEMON>         broker user of a daemon, written by definitions\n"
         "  GATEWAY_URL, GATEWAY_TOKEN  the gateway's API (whatever is about people, courses, grants)\n"
-        "  OUTBOUND_PROXY_URL, OUTBOUND_PROXY_BYPASS, TELEGRAM_PROXY_URL  as for the daemons\n"
+        "  OUTBOUND_PROXY_URL, OUTBOUND_PROXY_BYPASS, TELEGRAM_PROXY_URL  (setup, doctor, probe)\n"
         "  SANDBOX_URL               the sandbox (demo)\n"
         "  ADMIN_PORT                admin port of the daemon on this host (ready)\n",
         ctl::settings_path());
@@ -56,8 +55,6 @@ try {
         }
         try {
             runtime::environment env;
-            http::set_default_proxies(runtime::read_outbound_proxies(env));
-            env.finish();
             return c->run(env, words);
         }
         catch (const ctl::usage_error& e) {

@@ -384,6 +384,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& words)
     owner.url = env.secret("MIGRATE_DATABASE_URL", "owner of the database");
     owner.application_name = "coursegate-ctl";
     const auto broker = runtime::read_broker(env, "coursegate-ctl");
+    http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.finish();
 
     examination x;

@@ -8,6 +8,7 @@
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/input/email.hpp"
 #include "coursegate/probe/probe.hpp"
+#include "coursegate/runtime/settings.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
@@ -169,6 +170,7 @@ int run_probe(runtime::environment& env, const std::vector<std::string>& words)
         throw usage_error("takes options only");
     auto s = read_probe_settings(env, args);
     const auto database_url = env.secret("MIGRATE_DATABASE_URL", "owner of the database", false);
+    http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.finish();
     if (::isatty(STDIN_FILENO) != 0 && !args.has("--yes"))
         ask_for_missing(s);

@@ -15,6 +15,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/runtime/mail_settings.hpp"
+#include "coursegate/runtime/settings.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -266,6 +267,10 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
     const auto given = named_settings(args.values("--set"));
     for (const auto& [name, value] : given) // a daemon's list of settings may depend on it: TELEGRAM_BOTS
         ::setenv(name.c_str(), value.c_str(), 1);
+    runtime::environment
+        env; // read again, so that the bot's token is checked through a proxy given with --set
+    http::set_default_proxies(runtime::read_outbound_proxies(env));
+    env.finish();
     const auto asked = asked_settings();
     take(all, given, asked);
     if (all["APP_URL"].empty())
