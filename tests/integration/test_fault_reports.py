@@ -8,13 +8,10 @@ import re
 
 import pytest
 from support.phone import Phone, link_account, open_staff_commands
+from support.slices import declarations
 from support.world import ROOT, World, call, eventually
 
-KINDS = {
-    kind["kind"]: kind
-    for path in ROOT.glob("services/*/slice.json")
-    for kind in json.loads(path.read_text("utf-8")).get("fault_kinds", [])
-}
+KINDS = {kind["kind"]: kind for declared in declarations().values() for kind in declared.get("fault_kinds", [])}
 RUSSIAN = {
     text: said
     for path in ROOT.glob("*/*/po/ru.po")

@@ -1,10 +1,15 @@
 #include "embedded.hpp"
 #include "members.hpp"
 #include "slice_json.hpp"
+#include "union_view.hpp"
+
+#include "coursegate/slices/modules.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <stdexcept>
@@ -81,15 +86,18 @@ void add_migrations(slice& s)
             wrong(std::string(f.path), "the service does not declare this schema");
 }
 
-std::vector<slice> read_all()
+// The core and `modules`; null: every module.
+std::vector<slice> read_slices(const module_set* modules)
 {
     std::vector<slice> out;
     for (const auto& f : embedded_files()) {
         const auto parts = cut(f.path, "/slice.json");
         if (!parts || !f.path.starts_with(services_folder))
             continue;
-        auto one = read_slice(
-            std::string(f.path), std::string(parts->first.substr(services_folder.size())), f.content);
+        auto one = read_slice(std::string(f.path), std::string(parts->first.substr(services_folder.size())),
+            f.content, modules);
+        if (one.is_module && modules != nullptr && !modules->contains(one.service))
+            continue;
         add_migrations(one);
         out.push_back(std::move(one));
     }
@@ -104,6 +112,11 @@ std::string replaced(std::string text, char from, char to)
 }
 
 } // namespace
+
+bool slice::extends(std::string_view point) const
+{
+    return std::ranges::any_of(extensions, [&](const extension& one) { return one.point == point; });
+}
 
 bool slice::may_audit(std::string_view what) const
 {
@@ -132,13 +145,25 @@ std::string slice::search_path() const
 
 const std::vector<slice>& all()
 {
-    static const std::vector<slice> slices = read_all();
+    static const std::vector<slice> slices = read_slices(nullptr);
     return slices;
+}
+
+const std::vector<slice>& selected(const module_set& modules)
+{
+    if (modules == all_modules())
+        return all();
+    static std::mutex mutex;
+    static std::map<module_set, std::vector<slice>> selections;
+    const std::lock_guard lock(mutex);
+    if (!selections.contains(modules))
+        selections.emplace(modules, read_slices(&modules));
+    return selections.at(modules);
 }
 
 const slice& find(const std::string& service)
 {
-    for (const auto& one : all())
+    for (const auto& one : is_enabled(service) ? enabled() : all())
         if (one.service == service)
             return one;
     throw std::logic_error("no service '" + service + "' has a slice.json in this build");
@@ -154,7 +179,7 @@ amqp::topology topology_of(const slice& s)
 amqp::topology whole_topology()
 {
     amqp::topology out;
-    for (const auto& one : all())
+    for (const auto& one : enabled())
         out.queues.insert(out.queues.end(), one.queues.begin(), one.queues.end());
     return out;
 }
@@ -162,8 +187,15 @@ amqp::topology whole_topology()
 std::vector<db::migration> migrations()
 {
     std::vector<db::migration> out;
-    for (const auto& one : all())
-        out.insert(out.end(), one.migrations.begin(), one.migrations.end());
+    // A module requires more modules in all than any module that it requires, so that number orders them.
+    std::multimap<std::size_t, const slice*> ordered;
+    for (const auto& one : enabled()) {
+        ordered.emplace(one.is_module ? with_required({one.service}).size() : 0, &one);
+        for (const auto& point : one.extension_points)
+            out.push_back(migration_of(point));
+    }
+    for (const auto& [rank, one] : ordered)
+        out.insert(out.end(), one->migrations.begin(), one->migrations.end());
     return out;
 }
 

@@ -126,4 +126,23 @@ void members::each(const char* name, const std::function<void(const members&)>& 
         read(members(file_, fmt::format("{}[{}]", path_of(name), i), (*found)[i]));
 }
 
+void members::each_key(
+    const char* name, const form& f, const std::function<void(const members&, const char*)>& read) const
+{
+    if (!has(name))
+        return;
+    const auto inner = object(name);
+    for (const auto& item : inner.object_.items()) {
+        require_form(file_, path_of(name), item.key(), f);
+        read(inner, item.key().c_str());
+    }
+}
+
+members members::object(const char* name) const
+{
+    if (!has(name))
+        wrong(name, "is missing");
+    return {file_, path_of(name), *find(name)};
+}
+
 } // namespace coursegate::slices

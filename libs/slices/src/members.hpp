@@ -45,6 +45,10 @@ public:
     bool flag(const char* name) const;
     // Each object of a list.
     void each(const char* name, const std::function<void(const members&)>& read) const;
+    // Each key of an object whose keys are data. `read` gets that object and the key.
+    void each_key(
+        const char* name, const form& f, const std::function<void(const members&, const char*)>& read) const;
+    members object(const char* name) const; // required
 
     [[noreturn]] void wrong(const char* name, const std::string& what) const;
 

@@ -1,3 +1,5 @@
+#include "roles.hpp"
+
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/transaction.hpp"
@@ -41,6 +43,9 @@ constexpr db::statement find_relations{"slices.find_relations",
 constexpr db::statement find_view{"slices.find_view",
     "select exists (select from pg_class c join pg_namespace n on n.oid = c.relnamespace"
     " where n.nspname = $1 and c.relname = $2 and c.relkind in ('v', 'm')) as there"};
+constexpr db::statement find_daemon_roles{"slices.daemon_roles", R"(
+    select r.rolname from pg_class c cross join aclexplode(c.relacl) a join pg_roles r on r.oid = a.grantee
+    where c.relname = 'outbox' and a.privilege_type = 'INSERT' and a.grantee <> c.relowner)"};
 
 std::string name(std::string_view identifier)
 {
@@ -181,7 +186,7 @@ void grant_reads(transaction& tx, const std::string& role, const slice& s)
 void apply_once(db::session& owner, const std::vector<role_setting>& roles)
 {
     owner.transact([&](transaction& tx) {
-        tx.exec(take_turn);
+        lock_roles(tx);
         const auto me = tx.exec(who_am_i)[0];
         const bool superuser = db::get<bool>(me, "rolsuper");
         const auto database = db::get<std::string>(me, "database");
@@ -213,6 +218,24 @@ bool is_of_another_run(const std::exception& e)
 }
 
 } // namespace
+
+void lock_roles(transaction& tx)
+{
+    tx.exec(take_turn);
+}
+
+std::set<std::string> daemon_roles(transaction& tx)
+{
+    std::set<std::string> out;
+    for (const auto& row : tx.exec(find_daemon_roles))
+        out.insert(db::get<std::string>(row, "rolname"));
+    return out;
+}
+
+void revoke_role(transaction& tx, const std::string& role)
+{
+    revoke_all(tx, {role_setting{"", role, ""}}, db::get<std::string>(tx.exec(who_am_i)[0], "database"));
+}
 
 // One idempotent transaction: a crash before its commit changes nothing.
 void apply_roles(db::session& owner, const std::vector<role_setting>& roles)

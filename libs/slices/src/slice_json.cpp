@@ -48,6 +48,12 @@ constexpr form column_form{"access.buyers.hash_box", [](std::string_view text) {
                                const auto [table, column] = cut(rest, ".");
                                return is_name(schema) && is_name(table) && is_name(column);
                            }};
+constexpr form kind_form{"module", [](std::string_view text) { return text == "core" || text == "module"; }};
+constexpr form typed_column_form{"user_id uuid", [](std::string_view text) {
+                                     const auto [column, type] = cut(text, " ");
+                                     return is_name(column) && column != "slice" &&
+                                            consists_of(type, "abcdefghijklmnopqrstuvwxyz0123456789 []");
+                                 }};
 constexpr form name_form{"buyer_id", is_name};
 constexpr form deed_form{
     "guest", [](std::string_view text) { return is_name(text) || table_form.fits(text); }};
@@ -60,7 +66,7 @@ constexpr form method_form{"GET", [](std::string_view text) {
                            }};
 constexpr form audience_form{
     "students", [](std::string_view text) { return audience_named(text).has_value(); }};
-constexpr form path_form{"/admin/webhooks/{id}", is_path};
+constexpr form path_form{"/admin/courses/{id}", is_path};
 constexpr form icon_form{"M4 5h16v14H4z",
     [](std::string_view text) { return consists_of(text, "MmLlHhVvCcSsQqTtAaZz0123456789.- "); }};
 constexpr form scope_form{"courses", is_name};
@@ -74,8 +80,13 @@ constexpr form reader_form{"author",
 constexpr form page_form{
     "/admin/courses/{course}", [](std::string_view text) { return text.starts_with('/'); }};
 
-constexpr base::words<menu_place, 4> menu_places{{{{menu_place::gear, "gear"}, {menu_place::menu, "menu"},
-    {menu_place::students, "students"}, {menu_place::health, "health"}}}};
+constexpr base::words<page_role, 3> page_roles{{{{page_role::shop, "shop"},
+    {page_role::purchases, "purchases"}, {page_role::invitations, "invitations"}}}};
+constexpr form page_role_form{
+    "shop", [](std::string_view text) { return page_roles.find(text).has_value(); }};
+constexpr base::words<menu_place, 6> menu_places{
+    {{{menu_place::gear, "gear"}, {menu_place::menu, "menu"}, {menu_place::students, "students"},
+        {menu_place::health, "health"}, {menu_place::course, "course"}, {menu_place::student, "student"}}}};
 constexpr form place_form{"menu", [](std::string_view text) { return menu_places.find(text).has_value(); }};
 constexpr form needs_form{"homework", [](std::string_view text) { return right_named(text).has_value(); }};
 
@@ -124,7 +135,8 @@ constexpr form use_form{"camera", [](std::string_view name) {
 
 route read_route(const members& m)
 {
-    m.are_among({"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh", "needs", "uses"});
+    m.are_among(
+        {"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh", "needs", "uses", "role"});
     route out;
     out.method = m.text("method", method_form);
     out.path = m.text("path", path_form);
@@ -148,6 +160,8 @@ route read_route(const members& m)
     const bool is_students = out.open_to == audience::students || out.open_to == audience::anybody;
     if (out.app && (!is_students || (out.method != "GET" && out.method != "POST")))
         m.wrong("app", "is for GET and POST of students or anybody");
+    if (m.has("role"))
+        out.role = *page_roles.find(m.text("role", page_role_form));
     out.fresh = m.flag("fresh");
     if (out.fresh && (out.open_to == audience::anybody || out.open_to == audience::providers || is_api))
         m.wrong("fresh", "is for people who are signed in");
@@ -184,19 +198,8 @@ api_call read_call(const members& m, const slice& owner)
     return out;
 }
 
-void read_calls(const members& m, slice& out)
-{
-    if (m.has("speaks_for"))
-        out.speaks_for = m.text("speaks_for", represented_form) == "canary" ? represented::canary
-                                                                            : represented::telegram_users;
-    m.each("calls", [&](const members& c) { out.calls.push_back(read_call(c, out)); });
-}
-
-// Returns "" if the member is absent.
 std::string read_own_view(const members& m, const char* member, const slice& owner)
 {
-    if (!m.has(member))
-        return {};
     auto out = m.text(member, view_form);
     if (!has(owner.schemas, schema_of(out)))
         m.wrong(member, "names '" + out + "', which is another's");
@@ -216,9 +219,13 @@ void read_navigation(const members& m, slice& out)
         if (one.place != menu_place::menu && one.place != menu_place::health)
             m.wrong("only_with", "is for entries whose place is 'menu' or 'health'");
     }
-    one.only_for = read_own_view(m, "only_for", out);
-    if (!one.only_for.empty() && one.open_to != audience::students)
-        m.wrong("only_for", "is for entries of students");
+    if (m.has("only_for")) {
+        one.only_for = read_own_view(m, "only_for", out);
+        if (one.open_to != audience::students)
+            m.wrong("only_for", "is for entries of students");
+        out.extensions.push_back(
+            {out.service, one.only_for, "accounts.v_student_pages", {{"path", one.path}}});
+    }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
     if (target == out.routes.end())
@@ -294,6 +301,100 @@ bool hears(const slice& s, std::string_view key)
         s.queues.begin(), s.queues.end(), [&](const amqp::queue& q) { return has(q.bindings, key); });
 }
 
+extension_point read_extension_point(const members& m, const slice& owner)
+{
+    m.are_among({"view", "summary", "columns", "on_change"});
+    extension_point out;
+    out.view = read_own_view(m, "view", owner);
+    m.text("summary", title_form); // required, although only the documentation shows it
+    for (const auto& column : m.texts("columns", typed_column_form)) {
+        const auto parts = cut(column, " ");
+        out.columns.push_back({std::string(parts.first), std::string(parts.second)});
+    }
+    if (out.columns.empty())
+        m.wrong("columns", "must name at least one column");
+    if (m.has("on_change"))
+        out.on_change = m.text("on_change", table_form);
+    return out;
+}
+
+std::vector<std::string> read_own_tables(const members& m, const char* member, const slice& owner)
+{
+    auto out = m.texts(member, table_form);
+    for (const auto& table : out)
+        if (!has(owner.schemas, schema_of(table)))
+            m.wrong(member, "names '" + table + "', which is another's");
+    return out;
+}
+
+// What the slice owns in the database, including what the built-in migrations create.
+void read_storage(const members& m, slice& out)
+{
+    out.schemas = m.texts("schemas", schema_form);
+    if (out.schemas.empty())
+        m.wrong("schemas", "must name one at least");
+    const auto& first = out.schemas.front();
+    out.append_only = read_own_tables(m, "append_only", out);
+    out.in_use = read_own_tables(m, "in_use", out);
+    out.disposable = read_own_tables(m, "disposable", out);
+    for (const auto* table :
+        {"call_budgets", "call_holders", "inbox", "kept_answers", "leases", "lookup_key", "mail_queue"})
+        out.disposable.push_back(first + "." + table);
+    out.boxes = common_boxes(first);
+    m.each("boxes", [&](const members& b) { out.boxes.push_back(read_box(b, out)); });
+    m.each("extension_points",
+        [&](const members& p) { out.extension_points.push_back(read_extension_point(p, out)); });
+    out.extensions.push_back({out.service, first + ".v_handled", "accounts.v_handled_messages"});
+}
+
+// Appends the members that both a slice and its integrations may have.
+void read_connections(const members& m, slice& out)
+{
+    for (const auto& view : m.texts("reads", view_form)) {
+        if (has(out.schemas, schema_of(view)))
+            m.wrong("reads", "names views of others, and '" + view + "' is its own");
+        out.reads.push_back(view);
+    }
+    for (const auto& key : m.texts("publishes", key_form))
+        out.publishes.push_back(key);
+    m.each("queues", [&](const members& q) { out.queues.push_back(read_queue(q, out.service)); });
+    for (const auto& key : m.texts("works", key_form)) {
+        if (!hears(out, key))
+            m.wrong("works", "names '" + key + "', which none of its queues hears");
+        out.works.push_back(key);
+    }
+    m.each("routes", [&](const members& r) { out.routes.push_back(read_route(r)); });
+    m.each("navigation", [&](const members& n) { read_navigation(n, out); });
+    m.each("calls", [&](const members& c) { out.calls.push_back(read_call(c, out)); });
+    m.each("fault_kinds", [&](const members& k) { out.fault_kinds.push_back(read_fault_kind(k)); });
+    m.each_key("extends", view_form, [&](const members& views, const char* point) {
+        out.extensions.push_back({out.service, read_own_view(views, point, out), point});
+    });
+}
+
+void read_integrations(const members& m, const module_set* modules, slice& out)
+{
+    if (out.is_module && m.has("integrations"))
+        m.wrong("integrations", "is for the core");
+    m.each_key("integrations", service_form, [&](const members& integrations, const char* with) {
+        const auto one = integrations.object(with);
+        one.are_among({"reads", "publishes", "queues", "works", "routes", "navigation", "calls",
+            "fault_kinds", "extends"});
+        if (modules == nullptr || modules->contains(with))
+            read_connections(one, out);
+    });
+}
+
+void read_audits(const members& m, slice& out)
+{
+    out.audits = m.texts("audits", deed_form);
+    if (out.audits.empty() == has(out.publishes, "audit_noted.v1"))
+        m.wrong("audits", "is there for each slice that publishes 'audit_noted.v1', and for no other");
+    m.each_key("audit_labels", table_form, [&](const members& labels, const char* action) {
+        out.audit_labels.emplace(action, labels.text(action, title_form));
+    });
+}
+
 // Records the owner of each name, and throws on a second owner.
 class owners
 {
@@ -328,65 +429,38 @@ void check_paths(const slice& s, const std::vector<slice>& all)
 
 } // namespace
 
-slice read_slice(const std::string& file, const std::string& folder, std::string_view text)
+slice read_slice(
+    const std::string& file, const std::string& folder, std::string_view text, const module_set* modules)
 {
     const auto json = nlohmann::json::parse(text, nullptr, false);
     if (json.is_discarded())
         wrong(file, "it is not JSON");
     const members m(file, "", json);
-    m.are_among(
-        {"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes", "listings",
-            "listing_guests", "navigation", "scopes", "entitles", "reserves", "goods", "personal_data",
-            "faults", "fault_kinds", "returned_goods", "stocks", "boxes", "redrives", "speaks_for", "calls",
-            "audits", "today", "today_lines", "goods_terms", "goods_standings", "used_goods"});
+    m.are_among({"service", "kind", "summary", "requires", "schemas", "reads", "append_only", "disposable",
+        "in_use", "boxes", "extension_points", "extends", "integrations", "publishes", "works", "queues",
+        "redrives", "routes", "navigation", "scopes", "speaks_for", "calls", "audits", "audit_labels",
+        "fault_kinds", "today_lines"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
         m.wrong("service", fmt::format("'{}' lives in a folder of another name", out.service));
-    out.schemas = m.texts("schemas", schema_form);
-    if (out.schemas.empty())
-        m.wrong("schemas", "must name one at least");
-    out.reads = m.texts("reads", view_form);
-    for (const auto& view : out.reads)
-        if (has(out.schemas, schema_of(view)))
-            m.wrong("reads", "names views of others, and '" + view + "' is its own");
-    out.append_only = m.texts("append_only", table_form);
-    for (const auto& table : out.append_only)
-        if (!has(out.schemas, schema_of(table)))
-            m.wrong("append_only", "names '" + table + "', which is another's");
-    out.publishes = m.texts("publishes", key_form);
-    out.audits = m.texts("audits", deed_form);
-    if (out.audits.empty() == has(out.publishes, "audit_noted.v1"))
-        m.wrong("audits", "is there for each slice that publishes 'audit_noted.v1', and for no other");
-    m.each("queues", [&](const members& q) { out.queues.push_back(read_queue(q, out.service)); });
-    out.works = m.texts("works", key_form);
-    for (const auto& key : out.works)
-        if (!hears(out, key))
-            m.wrong("works", "names '" + key + "', which none of its queues hears");
-    m.each("routes", [&](const members& r) { out.routes.push_back(read_route(r)); });
-    m.each("navigation", [&](const members& n) { read_navigation(n, out); });
+    out.is_module = m.text("kind", kind_form) == "module";
+    out.summary = m.text("summary", title_form);
+    out.required_modules = m.texts("requires", service_form);
+    if (!out.is_module && m.has("requires"))
+        m.wrong("requires", "is for modules: the core runs alone");
+    if (m.has("speaks_for"))
+        out.speaks_for = m.text("speaks_for", represented_form) == "canary" ? represented::canary
+                                                                            : represented::telegram_users;
+    read_storage(m, out);
+    read_connections(m, out);
+    read_integrations(m, modules, out);
+    read_audits(m, out);
+    if (out.extends("accounts.v_personal_data") && !hears(out, whoever_leaves))
+        m.wrong("extends",
+            fmt::format("names personal data, so a queue must hear '{}' to erase it", whoever_leaves));
     m.each("scopes", [&](const members& s) { out.scopes.push_back(read_scope(s)); });
-    read_calls(m, out);
-    out.entitles = read_own_view(m, "entitles", out);
-    out.reserves = read_own_view(m, "reserves", out);
-    out.goods = read_own_view(m, "goods", out);
-    out.stocks = read_own_view(m, "stocks", out);
-    out.returned_goods = read_own_view(m, "returned_goods", out);
-    out.listings = read_own_view(m, "listings", out);
-    out.listing_guests = read_own_view(m, "listing_guests", out);
-    out.goods_terms = read_own_view(m, "goods_terms", out);
-    out.goods_standings = read_own_view(m, "goods_standings", out);
-    out.used_goods = read_own_view(m, "used_goods", out);
-    out.personal_data = read_own_view(m, "personal_data", out);
-    if (!out.personal_data.empty() && !hears(out, whoever_leaves))
-        m.wrong("personal_data",
-            fmt::format("wants a queue that hears '{}': who leaves is forgotten at once", whoever_leaves));
-    out.faults = read_own_view(m, "faults", out);
-    m.each("fault_kinds", [&](const members& k) { out.fault_kinds.push_back(read_fault_kind(k)); });
-    out.today = read_own_view(m, "today", out);
     m.each("today_lines", [&](const members& l) { out.today_lines.push_back(read_today_line(l)); });
-    out.boxes = common_boxes(out.schemas.front());
-    m.each("boxes", [&](const members& b) { out.boxes.push_back(read_box(b, out)); });
     out.redrives = m.flag("redrives");
     return out;
 }
@@ -402,6 +476,8 @@ void join(std::vector<slice>& all)
     for (const auto& s : all) {
         for (const auto& schema : s.schemas)
             known.take(s, "schema", schema);
+        for (const auto& point : s.extension_points)
+            known.take(s, "extension point", point.view);
         for (const auto& scope : s.scopes)
             known.take(s, "scope", scope.name);
         for (const auto& subject : s.audits)

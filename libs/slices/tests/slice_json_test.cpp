@@ -10,6 +10,9 @@ namespace {
 
 const json shop = json::parse(R"({
   "service": "shop",
+  "kind": "module",
+  "summary": "Sells.",
+  "requires": [],
   "schemas": ["billing"],
   "publishes": ["order_paid.v1", "refund_due.v1"],
   "works": ["refund_due.v1"],
@@ -26,9 +29,8 @@ const json shop = json::parse(R"({
   "scopes": [{"name": "orders", "title": "See orders", "for": "staff"}],
   "fault_kinds": [{"kind": "sold_out", "for": ["author"], "says": ["Sold out."], "advice": "Add more.", "page": "/shop", "link": "Shop"}],
   "today_lines": [{"kind": "sold", "for": "authors", "says": ["{n} sale", "{n} sales"], "link": "Orders"}],
-  "entitles": "billing.v_entitlements",
-  "reserves": "billing.v_reserved_courses",
-  "goods": "billing.v_tickets"
+  "extension_points": [{"view": "billing.v_goods", "summary": "An item.", "columns": ["weight double precision"]}],
+  "extends": {"access.v_entitlements": "billing.v_entitlements"}
 })");
 
 slices::slice read(const json& text, const std::string& folder = "shop")
@@ -46,7 +48,7 @@ json changed(const char* pointer, const json& value)
 
 json another(const char* service, const char* schema)
 {
-    return {{"service", service}, {"schemas", {schema}}};
+    return {{"service", service}, {"kind", "core"}, {"summary", "Another."}, {"schemas", {schema}}};
 }
 
 std::string fault_of_all(const std::vector<json>& texts)
@@ -81,9 +83,9 @@ TEST_CASE("a slice says what it serves behind web-gateway, and who may call it")
     CHECK(s.navigation[0].title == "Shop");
     REQUIRE(s.scopes.size() == 1);
     CHECK(s.scopes[0].open_to == slices::audience::staff);
-    CHECK(s.entitles == "billing.v_entitlements");
-    CHECK(s.reserves == "billing.v_reserved_courses");
-    CHECK(s.goods == "billing.v_tickets");
+    CHECK(s.extends("access.v_entitlements"));
+    CHECK_FALSE(s.extends("access.v_reserved_courses"));
+    CHECK(s.extension_points.at(0).columns.at(0).type == "double precision");
     CHECK(s.works == std::vector<std::string>{"refund_due.v1"});
 }
 
@@ -108,11 +110,11 @@ TEST_CASE("a wrong slice.json is refused with the name of the file and the membe
         {"/routes/1", {{"method", "GET"}, {"path", "/shop"}}, "routes[1].for is missing"},
         {"/routes/1/for", "student", "routes[1].for 'student' does not have the form of 'students'"},
         {"/routes/1/method", "get", "routes[1].method 'get' does not have the form of 'GET'"},
-        {"/routes/1/path", "shop", "routes[1].path 'shop' does not have the form of '/admin/webhooks/{id}'"},
+        {"/routes/1/path", "shop", "routes[1].path 'shop' does not have the form of '/admin/courses/{id}'"},
         {"/routes/1/path", "/shop/",
-            "routes[1].path '/shop/' does not have the form of '/admin/webhooks/{id}'"},
+            "routes[1].path '/shop/' does not have the form of '/admin/courses/{id}'"},
         {"/routes/1/path", "/a/../b",
-            "routes[1].path '/a/../b' does not have the form of '/admin/webhooks/{id}'"},
+            "routes[1].path '/a/../b' does not have the form of '/admin/courses/{id}'"},
         {"/routes/1/path", "/v1/shop",
             "routes[1].for is 'tools' where the path is below /v1 or /api, and only there"},
         {"/routes/1/path", "/api/shop",
@@ -147,14 +149,39 @@ TEST_CASE("a wrong slice.json is refused with the name of the file and the membe
         {"/fault_kinds/0/for/0", "operator",
             "fault_kinds[0].runbook is there for each kind that operators read, and for no other"},
         {"/scopes/0/for", "admins", "scopes[0].for must be 'students' or 'staff': who may have such a key"},
-        {"/entitles", "access.v_entitlements", "entitles names 'access.v_entitlements', which is another's"},
-        {"/reserves", "shop.v_reserved_courses",
-            "reserves names 'shop.v_reserved_courses', which is another's"},
-        {"/personal_data", "billing.v_buyers",
-            "personal_data wants a queue that hears 'account_linked.v1': who leaves is forgotten at once"},
+        {"/kind", "tool", "kind 'tool' does not have the form of 'module'"},
+        {"/kind", "core", "requires is for modules: the core runs alone"},
+        {"/integrations", json::object(), "integrations is for the core"},
+        {"/disposable", json::array({"access.grants"}),
+            "disposable names 'access.grants', which is another's"},
+        {"/extension_points/0/view", "access.v_goods",
+            "extension_points[0].view names 'access.v_goods', which is another's"},
+        {"/extension_points/0/columns/0", "weight",
+            "extension_points[0].columns 'weight' does not have the form of 'user_id uuid'"},
+        {"/extends", json::array(), "extends must be an object"},
+        {"/extends/goods", "billing.v_own",
+            "extends 'goods' does not have the form of 'learning.v_structure'"},
+        {"/extends/access.v_entitlements", "shop.v_sold",
+            "extends.access.v_entitlements names 'shop.v_sold', which is another's"},
+        {"/extends/accounts.v_personal_data", "billing.v_buyers",
+            "extends names personal data, so a queue must hear 'account_linked.v1' to erase it"},
     }));
     INFO(pointer);
     CHECK_THROWS_WITH(read(changed(pointer, value)), "slice.json: " + complaint);
+}
+
+TEST_CASE("an integration counts only while its module is enabled")
+{
+    auto bot = another("bot", "bot");
+    bot["reads"] = {"accounts.v_users"};
+    bot["integrations"]["shop"] = json::parse(R"({"reads": ["billing.v_orders"],
+        "queues": [{"name": "bot.orders"}], "extends": {"billing.v_goods": "bot.v_goods"}})");
+    const bool has_shop = GENERATE(false, true);
+    const slices::module_set modules{has_shop ? "shop" : "raffle"};
+    const auto s = slices::read_slice("slice.json", "bot", bot.dump(), &modules);
+    CHECK(s.reads.size() == (has_shop ? 2U : 1U));
+    CHECK(s.queues.size() == (has_shop ? 1U : 0U));
+    CHECK(s.extends("billing.v_goods") == has_shop);
 }
 
 TEST_CASE("what is not JSON is refused")

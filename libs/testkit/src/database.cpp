@@ -1,18 +1,17 @@
 #include "coursegate/testkit/database.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/db/migrations.hpp"
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/slices/entitlements.hpp"
-#include "coursegate/slices/handled_messages.hpp"
-#include "coursegate/slices/personal_data.hpp"
-#include "coursegate/slices/slices.hpp"
-#include "coursegate/slices/student_pages.hpp"
+#include "coursegate/slices/extensions.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "servers.hpp"
 
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <map>
 #include <mutex>
 
 namespace coursegate::testkit {
@@ -20,7 +19,7 @@ namespace coursegate::testkit {
 namespace {
 
 constexpr const char* template_prefix = "coursegate_template_";
-constexpr std::size_t templates_kept = 6;
+constexpr std::size_t templates_kept = 16; // each set of modules has its own
 
 // "cgtestkt" as a number: one program at a time makes templates on a server.
 constexpr db::statement take_turn{"testkit.lock", "select pg_advisory_lock(7162821711433591668)"};
@@ -33,20 +32,14 @@ constexpr db::statement list_templates{"testkit.templates",
 // Returns `url` with another database and, if given, another user.
 std::string with_database(const std::string& url, const std::string& database, const std::string& user = {})
 {
-    const auto scheme = url.find("://");
-    if (scheme == std::string::npos)
+    const auto parts = base::split_connection_url(url);
+    if (parts.scheme.empty())
         throw std::runtime_error(
             "TEST_DATABASE_URL must have the form postgresql://user:password@host:port/database");
-    const auto query = url.find('?', scheme);
-    const std::string parameters = query == std::string::npos ? "" : url.substr(query);
-    std::string rest =
-        url.substr(scheme + 3, query == std::string::npos ? std::string::npos : query - scheme - 3);
-    rest = rest.substr(0, rest.find('/'));
-    if (!user.empty()) {
-        const auto at = rest.rfind('@');
-        rest = user + "@" + (at == std::string::npos ? rest : rest.substr(at + 1));
-    }
-    return url.substr(0, scheme + 3) + rest + "/" + database + parameters;
+    const auto authority =
+        user.empty() ? std::string(parts.authority) : user + "@" + std::string(parts.host_and_port);
+    const auto parameters = parts.query.empty() ? "" : "?" + std::string(parts.query);
+    return std::string(parts.scheme) + "://" + authority + "/" + database + parameters;
 }
 
 db::settings superuser(const std::string& url)
@@ -61,23 +54,20 @@ db::settings superuser(const std::string& url)
 std::string hash_of_migrations()
 {
     std::string all;
-    for (const auto& s : slices::all()) {
-        all += s.service + '\n' +
-               fmt::format("{} {} {} {} {} {}\n", fmt::join(s.schemas, ","), fmt::join(s.reads, ","),
-                   s.entitles, s.reserves, s.goods, s.personal_data);
-        all += s.goods_terms + ' ' + s.goods_standings + ' ' + s.used_goods + '\n';
-        all += s.returned_goods + ' ' + s.stocks + '\n';
-        all += s.listings + ' ' + s.listing_guests + '\n';
-        for (const auto& m : s.migrations)
-            all += m.schema + '/' + m.name + '\n' + m.sql;
+    for (const auto& s : slices::enabled()) {
+        all += fmt::format("{} {}\n", s.service, fmt::join(s.reads, ","));
+        for (const auto& e : s.extensions)
+            all += e.point + ' ' + e.view + '\n';
     }
+    for (const auto& m : slices::migrations())
+        all += m.schema + '/' + m.name + '\n' + m.sql;
     return base::to_hex(base::sha256(all)).substr(0, 16);
 }
 
 std::vector<slices::role_setting> test_roles()
 {
     std::vector<slices::role_setting> out;
-    for (const auto& s : slices::all())
+    for (const auto& s : slices::enabled())
         out.push_back({s.service, s.role(), "test"});
     return out;
 }
@@ -101,30 +91,11 @@ void tell_server(const std::string& sql)
     }
 }
 
-// A slice whose migrations fail must not break the other slices' tests; libs/slices' own tests require all
-// migrations.
 void fill_template(const std::string& url)
 {
     db::session owner(superuser(url));
-    const auto attempt = [](const std::string& what, auto work) {
-        try {
-            work();
-        }
-        catch (const std::runtime_error& e) {
-            std::fprintf(stderr, "testkit: %s incomplete: %s\n", what.c_str(), e.what());
-        }
-    };
-    for (const auto& s : slices::all())
-        attempt("the schema of " + s.service + " is", [&] { db::migrate(owner, s.migrations); });
-    attempt("entitlements are", [&] { slices::join_entitlements(owner, slices::entitling_views()); });
-    attempt("reserved courses are", [&] { slices::join_reserved_courses(owner, slices::reserving_views()); });
-    attempt("goods are", [&] { slices::join_goods(owner, slices::goods_views()); });
-    attempt("the facts of goods are", [&] { slices::join_facts_of_goods(owner); });
-    attempt("personal data are", [&] { slices::join_personal_data(owner); });
-    attempt("faults are", [&] { slices::join_faults(owner); });
-    attempt("the lines of Today are", [&] { slices::join_today(owner); });
-    attempt("the pages of students are", [&] { slices::join_student_pages(owner); });
-    attempt("handled messages are", [&] { slices::join_handled_messages(owner); });
+    db::migrate(owner, slices::migrations());
+    slices::join_extensions(owner);
     slices::apply_roles(owner, test_roles());
 }
 
@@ -165,7 +136,10 @@ bool exists(db::session& server, const std::string& database)
 // The name of the template with the current migrations; creates the template if this server has none.
 std::string migrated_template(db::session& server, const std::string& url)
 {
-    static const std::string wanted = template_prefix + hash_of_migrations();
+    thread_local std::map<slices::module_set, std::string> names;
+    auto& wanted = names[slices::enabled_modules()];
+    if (wanted.empty())
+        wanted = template_prefix + hash_of_migrations();
     if (exists(server, wanted))
         return wanted;
     // The lock belongs to this program's own session, so it ends with the program at the latest.
@@ -204,7 +178,7 @@ struct database::impl
         if (migrated) // rights on a database are not cloned with it
         {
             std::string sql = "revoke all on database " + name + " from public";
-            for (const auto& s : slices::all())
+            for (const auto& s : slices::enabled())
                 sql += "; grant connect on database " + name + " to " + s.role();
             kept_session().transact([&](db::transaction& tx) { tx.exec_script(sql); });
         }

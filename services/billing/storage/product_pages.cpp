@@ -47,7 +47,8 @@ constexpr db::statement select_story{"billing.story_of", R"(
 
 constexpr db::statement select_allowances{"billing.allowances_of", R"(
     select g.title, a.units_a_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
-    from billing.product_contents c join billing.v_goods g using (item_id) join fulfilment.v_allowances a using (item_id)
+    from billing.product_contents c join billing.v_goods g using (item_id)
+    join billing.v_goods_allowances a using (item_id)
     where c.product_id = $1 order by g.title)"};
 
 constexpr db::statement select_faq{"billing.faq_of", R"(

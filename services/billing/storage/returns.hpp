@@ -17,7 +17,7 @@ namespace coursegate::billing {
 void return_pieces(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int pieces,
     const std::string& reason, int percent = 100);
 
-// The orders of which a slice's `returned_goods` names more pieces than billing has taken back.
+// The orders of which a slice's `v_returned_goods` names more pieces than billing has taken back.
 std::vector<base::uuid> orders_with_due_returns(db::transaction& tx);
 // Brings one such order level with the slices. Does nothing if the order is level already.
 void follow_returns(db::transaction& tx, const base::uuid& order_id);

@@ -17,7 +17,7 @@ using namespace coursegate::billing;
 
 namespace {
 
-// Sells the product "seat" for 1,000 ₽. The table billing.given_back plays a slice's `returned_goods`.
+// Sells the product "seat" for 1,000 ₽. The table billing.given_back plays a slice's `v_returned_goods`.
 struct seat_shop : tests::small_shop
 {
     const std::string item = "uuid '01890a5d-ac96-774b-bcce-b302099a8057'";

@@ -1,7 +1,7 @@
 // What another slice says was bought, given or won: here a shop that exists for these tests only.
 #include "coursegate/events/access_rule_changed.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
-#include "coursegate/slices/entitlements.hpp"
+#include "coursegate/slices/extensions.hpp"
 #include "world.hpp"
 
 using namespace coursegate;
@@ -29,11 +29,16 @@ struct shop : world
       since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean);
     create table shop.v_reserved_courses (course_id bigint, since timestamptz, path text, free_lessons bigint[]))");
         open_shop();
-        slices::join_reserved_courses(owner(), {{"shop", "shop.v_reserved_courses"}});
+        slices::join_extension(owner(), "access.v_reserved_courses", {{"shop", "shop.v_reserved_courses"}});
     }
 
-    void open_shop() { slices::join_entitlements(owner(), {{"shop", "shop.v_entitlements"}}); }
-    void close_shop() { slices::join_entitlements(owner(), {}); }
+    std::string source = "order 7";
+
+    void open_shop()
+    {
+        slices::join_extension(owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
+    }
+    void close_shop() { slices::join_extension(owner(), "access.v_entitlements", {}); }
 
     async::task<void> tell()
     {
@@ -47,8 +52,8 @@ struct shop : world
     async::task<void> buy(std::string lesson, bool by_rule = false)
     {
         sql("insert into shop.v_entitlements (user_id, course_id, lesson_id, source, by_rule) values ('" +
-            base::to_string(anna) + "', " + std::to_string(course_id) + ", " + lesson + ", 'order 7', " +
-            (by_rule ? "true" : "false") + ")");
+            base::to_string(anna) + "', " + std::to_string(course_id) + ", " + lesson + ", '" + source +
+            "', " + (by_rule ? "true" : "false") + ")");
         co_await tell();
     }
     // For buyers only, who joined so many days ago or later; 0: for everybody.
@@ -99,10 +104,10 @@ TEST_CASE(
     CHECK(w.outbox("grant_revoked") == 1);
 }
 
-TEST_CASE("what monitor tries opens and closes at Boomstream, and is nobody's news")
+TEST_CASE("what a canary tries opens and closes at Boomstream, and is nobody's news")
 {
     shop w;
-    slices::join_entitlements(w.owner(), {{"monitor", "shop.v_entitlements"}});
+    w.source = "canary";
     const auto trial = [&w] { return w.one("select state from access.v_trials"); };
     w.play([&]() -> async::task<void> {
         for (int round = 0; round < 2; ++round) {

@@ -1,6 +1,6 @@
 // What depends on the moment at which a transaction begins or ends, or on a clock that is set. Each test holds that
 // moment still, so it fails every time or never.
-#include "coursegate/slices/entitlements.hpp"
+#include "coursegate/slices/extensions.hpp"
 #include "world.hpp"
 
 #include <future>
@@ -18,7 +18,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun o
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
       since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean))");
-    slices::join_entitlements(w.owner(), {{"shop", "shop.v_entitlements"}});
+    slices::join_extension(w.owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
 
     db::session worker(instance::pool_settings(w));
     settings_cache known;

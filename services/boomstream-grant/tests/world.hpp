@@ -19,7 +19,7 @@
 #include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/events/student_enrolled.hpp"
 #include "coursegate/events/undo_requested.hpp"
-#include "coursegate/slices/entitlements.hpp"
+#include "coursegate/slices/extensions.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
 #include "handlers/on_events.hpp"
@@ -267,7 +267,7 @@ public:
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
       since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean))");
-        slices::join_entitlements(owner(), {{"shop", "shop.v_entitlements"}});
+        slices::join_extension(owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
     }
 
     // --- Events ---

@@ -4,6 +4,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/migrations.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/database.hpp"
 
@@ -35,14 +36,14 @@ std::int64_t load(db::session& owner, const std::string& dump, const base::keyri
     return ctl::load_dump(owner, keys, order);
 }
 
-// Before the last migration of each schema, except for accounts, on whose last one catalog builds.
+// Without the views of the modules on which no other migration builds.
 std::vector<db::migration> earlier()
 {
     auto out = slices::migrations();
-    for (std::size_t i = out.size(); i-- > 0;)
-        if (out[i].schema != "accounts" && (i + 1 == out.size() || out[i + 1].schema != out[i].schema))
-            out[i].sql.clear();
-    std::erase_if(out, [](const auto& m) { return m.sql.empty(); });
+    const auto left_out = std::erase_if(out, [](const auto& m) {
+        return m.name.ends_with("_views.sql") && (m.schema == "posts" || m.schema == "stage");
+    });
+    REQUIRE(left_out == 2);
     return out;
 }
 
@@ -90,6 +91,27 @@ TEST_CASE("what an earlier version has dumped comes back byte by byte, and grows
 
     db::migrate(owner, slices::migrations());
     CHECK(fresh.number("select count(*) from accounts.users where email = 'anna@example.org'") == 1);
+}
+
+TEST_CASE("a dump has the database's modules whatever MODULES says, and loads only where they are enabled",
+    "[modules]")
+{
+    const slices::scoped_modules installed{slices::module_set{"guest-list"}};
+    testkit::database database(false);
+    db::migrate(database.owner(), slices::migrations());
+    database.sql(
+        "insert into guests.guests (guest_id, course_id, email) values (gen_random_uuid(), 5, 'a@example.org')");
+
+    const slices::scoped_modules none{slices::module_set{}};
+    const auto dump = dumped(database.owner());
+    CHECK_THROWS_WITH(
+        load(database.owner(), dump, made_of('k'), true), Catch::Contains("modules enable guest-list"));
+
+    const slices::scoped_modules more{slices::module_set{"guest-list", "monitor"}};
+    load(database.owner(), dump, made_of('k'), true);
+    db::migrate(database.owner(), slices::migrations());
+    CHECK(database.number("select count(*) from guests.guests") == 1);
+    CHECK(database.number("select count(*) from monitor.outages") == 0);
 }
 
 TEST_CASE("a dump that was written with an edited migration is refused")

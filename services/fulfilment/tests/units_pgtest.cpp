@@ -124,7 +124,7 @@ TEST_CASE(
     const auto t = *w.use(anna).made;
     CHECK(
         w.one(
-            "select data->>'words' from accounts.v_personal_data where part = 'fulfilment' and user_id = '" +
+            "select data->>'words' from accounts.v_personal_data where slice = 'fulfilment' and user_id = '" +
             w.text(anna.user_id) + "'") == "Please look at the second exercise.");
     const auto boris = w.add_buyer();
     const auto forget = [&](const buyer& who) {

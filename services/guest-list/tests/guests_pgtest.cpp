@@ -263,7 +263,7 @@ TEST_CASE("guests see in their own data whose guests they are, and who leaves is
     o.changes(anna);
     CHECK(
         o.one(
-            "select data->>'course_id' from accounts.v_personal_data where part = 'guests' and user_id = '" +
+            "select data->>'course_id' from accounts.v_personal_data where slice = 'guest-list' and user_id = '" +
             anna + "'") == "5");
     const auto other = o.add_user("anna@example.com");
     o.sql("update accounts.users set deleted_at = now() where id = '" + anna + "'");
@@ -508,7 +508,7 @@ TEST_CASE("guests and makers of links are in their own data, follow a joined acc
     CHECK(o.gets_in(anna, both));
     CHECK(o.gets_in(again, both));
     CHECK(o.gets_in(anna, o.path_on(o.make_link("1"))));
-    const std::string known = "select count(*) from accounts.v_personal_data where part = 'guests'";
+    const std::string known = "select count(*) from accounts.v_personal_data where slice = 'guest-list'";
     CHECK(o.one(known) == "5");
     const auto leaves = base::to_string(anna.user_id);
     const auto stays = base::to_string(again.user_id);

@@ -17,10 +17,10 @@ constexpr db::statement select_contacts{"webhooks.contacts", R"(
     from e join accounts.v_users u on u.user_id = coalesce(e.user_id,
       (select user_id from accounts.v_students where stepik_user_id = e.stepik_user_id))
     join accounts.v_notice_settings n on n.user_id = u.user_id
-    left join billing.v_order_emails o using (order_id)
+    left join accounts.v_order_emails o using (order_id)
     where o.order_id is not null or e.task_id is not null
       or (e.user_id is not null
-        and exists (select from billing.v_buyers b where b.user_id = u.user_id and b.course_id = e.course_id))
+        and exists (select from accounts.v_buyers b where b.user_id = u.user_id and b.course_id = e.course_id))
       or (exists (select from learning.v_enrolments l where l.course_id = e.course_id and l.stepik_user_id = u.stepik_user_id)
         and not exists (select from accounts.v_stepik_notes s where s.user_id = u.user_id and e.course_id <> all (s.courses))))"};
 

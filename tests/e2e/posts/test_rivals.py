@@ -19,7 +19,8 @@ from support.drafts import ask, finished
 from support.phone import open_staff_commands
 from support.placements import outcome
 from support.publisher import add_post
-from support.world import COURSE, ROOT, eventually
+from support.slices import declarations
+from support.world import COURSE, eventually
 from visitor import _Forms
 
 RIVAL_COURSE = 3737
@@ -130,7 +131,7 @@ def requests_of(owner, post, channel, draft):
         "take": {"revision": 1, "variant": 1},
     }
     for daemon in ("telegram-bot", "publisher"):
-        for route in json.loads((ROOT / "services" / daemon / "slice.json").read_text())["routes"]:
+        for route in declarations()[daemon]["routes"]:
             method, pattern = route["method"], route["path"]
             if re.match(r"/(admin|v1)/(channels|post)", pattern):
                 keys = (f"{method} {pattern}", pattern, pattern.rpartition("/")[2])

@@ -1,8 +1,5 @@
 -- Sellers, their courses, their legal terms and their notification settings.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table sellers (
     seller_id uuid primary key,
     name text not null, -- as buyers read it
@@ -59,6 +56,7 @@ create function runs_shop(person uuid, seller uuid, needed text[]) returns boole
             where m.user_id = person and m.course_id = c.course_id and m.rights @> needed)) $$;
 
 -- The footer of every page links to the seller's terms.
-create view v_sellers_with_terms as select distinct seller_id from seller_terms;
+create view v_sellers_with_terms as
+    select distinct seller_id, '/shops/' || seller_id || '/terms' as path from seller_terms;
 
 create view v_seller_courses as select course_id, seller_id from seller_courses;

@@ -3,9 +3,6 @@
 --
 -- The planner inlines rights_in(). Keep it a single select in `language sql`, neither volatile nor strict.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table products (
     product_id uuid primary key,
     seller_id uuid not null references sellers,
@@ -111,11 +108,6 @@ create table product_pictures (
     primary key (product_id, kind)
 );
 
--- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
--- columns).
-create view v_goods as
-    select null::text as slice, null::uuid as item_id, null::bigint as course_id, null::text as title, null::text as path where false;
-
 -- A product with its contents and prices, as parallel arrays.
 create view product_rows as
     select p.product_id, p.seller_id, p.title, p.about, p.term, p.days, p.until, p.state, p.created_at, c.*, r.*
@@ -150,17 +142,6 @@ language sql stable as $$
         left join billing.seller_courses s on s.course_id = c.course_id
         where p.product_id = of_product and c.item_id is null) lessons $$;
 
--- `coursegate-ctl migrate` puts the slices' views in the place of these three (libs/slices/README.md has the columns).
-create view v_goods_terms as
-    select null::text as slice, null::uuid as item_id, null::boolean as is_once, null::boolean as is_paused,
-        null::text as about, null::text as on_refund where false;
-
-create view v_goods_standings as
-    select null::text as slice, null::uuid as user_id, null::uuid as item_id, null::boolean as is_had, null::text as note
-    where false;
-
-create view v_used_goods as select null::text as slice, null::uuid as order_id, null::uuid as item_id where false;
-
 -- `is_by_piece`: the product holds only goods that are sold by the piece. `is_paused`: it holds only goods, and none of
 -- them can be delivered now. Always one row.
 create function product_goods(of_product uuid) returns table (is_by_piece boolean, is_paused boolean)
@@ -169,11 +150,6 @@ language sql stable as $$
         coalesce(bool_and(c.item_id is not null
             and coalesce(t.is_paused, not exists (select from billing.v_goods g where g.item_id = c.item_id))), false)
     from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = of_product $$;
-
--- `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the columns).
-create view v_returned_goods as
-    select null::text as slice, null::uuid as order_id, null::uuid as item_id, null::integer as pieces,
-        null::text as asked_by, null::integer[] as percents where false;
 
 -- `most`: how many pieces the buyer may order now; 0: none. `had`: the pieces that count against the buyer's limit.
 -- `is_free_place`: the product is free and its places are limited, so an account gets one. Always one row. In plpgsql,
@@ -207,21 +183,6 @@ begin
         most := greatest(0, least(most, per_person - had));
     end if;
 end $$;
-
--- `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the columns).
-create view v_goods_stocks as
-    select null::text as slice, null::uuid as item_id, null::uuid as stock_id, null::integer as most where false;
-
--- `coursegate-ctl migrate` puts the slices' views in the place of these two (libs/slices/README.md has the columns).
-create view v_listings as
-    select null::text as slice, null::uuid as item_id, null::bigint as course_id, null::text as title, null::text as about,
-        null::text as currency, null::bigint as amount, null::text as term, null::boolean as is_on_sale,
-        null::timestamptz as sells_until, null::timestamptz as happens_at, null::boolean as is_in_person,
-        null::integer as most_per_order, null::integer as most_per_person, null::text as path, null::text as page_title,
-        null::boolean as is_restricted, null::text as staff_path
-    where false;
-
-create view v_listing_guests as select null::text as slice, null::uuid as item_id, null::uuid as user_id where false;
 
 -- For a slice whose callers choose the ids of listings.
 create view v_product_ids as select product_id from products;

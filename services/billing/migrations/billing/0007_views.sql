@@ -181,3 +181,10 @@ create view v_course_sales_by_source as
     from v_sales_by_source o
     cross join lateral (select distinct course_id from product_contents where product_id = o.product_id) x
     where o.seller_id = no_seller();
+
+-- A slice whose callers choose the ids of items refuses those that another slice uses.
+create view v_item_ids as
+    select item_id, slice as owner from v_goods union all select item_id, slice from v_goods_terms;
+
+-- The bot's menu shows a slice's pages to the people who have bought its goods.
+create view v_goods_holders as select b.user_id, g.slice as provider from v_bought_goods b join v_goods g using (item_id);

@@ -71,9 +71,9 @@ create table grants (
 create index grants_unfinished on grants (course_id, lane) where state in ('wanted', 'asked', 'failed');
 -- A course's statistics count v_grants from these two alone, so they repeat the view's condition.
 create index grants_confirmed on grants (course_id, lesson_id, user_id)
-    where state = 'confirmed' and entitled_by is distinct from 'monitor';
+    where state = 'confirmed' and entitled_by is distinct from 'canary';
 create index grants_by_confirmation on grants (course_id, confirmed_at)
-    where confirmed_at is not null and entitled_by is distinct from 'monitor';
+    where confirmed_at is not null and entitled_by is distinct from 'canary';
 -- Whose word may have ended while Boomstream was being asked.
 create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'asked' or closing);
 
@@ -189,7 +189,7 @@ create view v_grants as
            confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, changed_at,
            entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
            case when open_scopes = '{*}' then videos else open_scopes end as videos, open_scopes = '{*}' as has_group_code
-    from grants where entitled_by is distinct from 'monitor';
+    from grants where entitled_by is distinct from 'canary';
 
 create view v_lesson_decision as
     select d.user_id, d.course_id, d.lesson_id, d.open, d.reason, d.detail, d.decided_at,
@@ -207,26 +207,16 @@ create view v_lesson_decision as
 create view v_requests as
     select request_id, kind, user_id, course_id, lesson_id, state, detail, at, requested_at, for_student from requests;
 
--- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
--- columns).
-create view v_entitlements as
-    select null::text as slice, null::uuid as user_id, null::bigint as course_id, null::bigint as lesson_id,
-           null::timestamptz as since, null::timestamptz as until, null::text as source, null::text as cause
-    where false;
+-- What is open stays open when the slice that had opened it leaves the build: nobody has taken it back.
+-- A module that is only disabled held no entitlements, so what it had opened closes as usual.
+create function keep_grants_of_gone_slices(known text[]) returns void language sql as
+    $$ update access.grants set entitled_by = null
+    where entitled_by <> all (known) and entitled_by <> 'canary' and revoked_by is null $$;
 
--- What is open stays open when the slice that had opened it leaves the system: nobody has taken it back.
-create function keep_grants_of_gone_slices(entitling text[]) returns void language sql as
-    'update access.grants set entitled_by = null where entitled_by <> all (entitling) and revoked_by is null';
-
--- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
--- columns).
-create view v_reserved_courses as
-    select null::text as slice, null::bigint as course_id, null::timestamptz as since, null::text as path where false;
-
--- monitor opens a lesson to its canary student every hour. These grants stay out of v_grants, and so out of authors'
--- lists.
+-- An entitlement with the source 'canary' only tests that videos open. Its grants have that word as entitled_by, and stay
+-- out of v_grants, and so out of authors' lists.
 create view v_trials as
-    select user_id, course_id, lesson_id, state, closing, provider_reason from grants where entitled_by = 'monitor';
+    select user_id, course_id, lesson_id, state, closing, provider_reason from grants where entitled_by = 'canary';
 
 -- The students whom this transaction has taken from `dirty` (storage/students.cpp).
 create view named_students as

@@ -1,9 +1,6 @@
 -- An author announces a show, and sells kinds of tickets for it through billing (libs/slices/README.md describes the
 -- views that billing reads).
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table shows (
     show_id uuid primary key,
     number integer generated always as identity unique, -- stands in the QR code
@@ -81,7 +78,7 @@ create view show_sizes as
 -- this.
 create function is_kind_spent(s shows, k kinds) returns boolean
 language sql stable security definer set search_path = tickets, pg_temp as $$
-    select (s.is_online or k.admits_to = 'stream') and exists (select from stage.v_streams t
+    select (s.is_online or k.admits_to = 'stream') and exists (select from tickets.v_streams t
         where t.show_id = s.show_id and t.ended_at is not null
             and (coalesce(k.recording_days, s.recording_days) = 0 or t.began_at is null))
 $$;

@@ -1,9 +1,6 @@
 -- Each unit that was bought is a ticket, whose signed code can be checked offline. Tickets follow what billing has
 -- sold, and billing refunds those that are returned.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table tickets (
     ticket_id uuid primary key,
     number integer generated always as identity unique, -- stands in the QR code
@@ -79,14 +76,14 @@ create index scans_by_door on scans (door_id);
 -- Whether somebody whose right has `days` of recording has anything left to watch.
 create function is_left_to_watch(s shows, days integer) returns boolean
 language sql stable security definer set search_path = tickets, pg_temp as $$
-    select s.ends_at > now() or exists (select from stage.v_streams t where t.show_id = s.show_id and t.began_at is not null
+    select s.ends_at > now() or exists (select from tickets.v_streams t where t.show_id = s.show_id and t.began_at is not null
         and (t.ended_at is null or t.ended_at + days * interval '24 hours' > now()))
 $$;
 
 -- Watching uses up one ticket. The holder of several can still hand the others over.
 create function watched_at(t tickets) returns timestamptz
 language sql stable security definer set search_path = tickets, pg_temp as $$
-    select w.since from stage.v_watchers w
+    select w.since from tickets.v_watchers w
     where w.show_id = t.show_id and w.user_id = t.holder_id and t.ticket_id = (
         select o.ticket_id from tickets o join kinds k using (kind_id)
         where o.holder_id = t.holder_id and o.show_id = t.show_id and o.state = 'valid' and k.admits_to <> 'door'

@@ -1,9 +1,6 @@
 -- Who sees a show, and who is admitted to it, to its stream and to its recording. A season admits to many shows. Where
 -- a seat or a ticket is needed, its holder orders the show's free pass, as do the students of a show for the course.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- The seasons that are good for this show, whenever it takes place.
 create function seasons_for(s shows) returns table (kind_id uuid) language sql stable as $$
     select k.kind_id from tickets.kinds k where k.season is not null and s.audience = 'tickets' and (k.course_id = s.course_id

@@ -1,8 +1,5 @@
 -- Check-in: when an entrance is open, who came in first, and who has attended.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- The people to whom the link of a door with names was shown. A person who leaves the team must not keep reading
 -- holders' names through an entrance's link.
 create table door_readers (

@@ -22,7 +22,7 @@ constexpr db::statement select_show_status{"tickets.status_of", R"(
             case when s.is_online and not s.is_live and s.join_url = ''
                 and not exists (select from telegram.v_show_channels g where g.show_id = s.show_id) then 'link' end,
             case when s.is_live and s.state = 'announced' and not exists (
-                select from stage.v_streams v where v.show_id = s.show_id and v.has_had_picture) then 'stream' end,
+                select from tickets.v_streams v where v.show_id = s.show_id and v.has_had_picture) then 'stream' end,
             case when not s.is_online and s.state = 'announced'
                 and not exists (select from tickets.doors d where d.show_id = s.show_id and d.ended_at is null) then 'door' end,
             case when s.poster_id is null then 'poster' end], null) end as missing

@@ -129,7 +129,7 @@ return_count count_returns(db::transaction& tx, const base::uuid& show_id);
 
 // Has billing refund every valid ticket of a cancelled show in full, and every ticket that is paid later. The
 // caller checks the rights and that the show is cancelled. Writes the audit log, and returns the count from before.
-// A crash before COMMIT leaves nothing; after COMMIT billing finds the rows in `returned_goods` by itself.
+// A crash before COMMIT leaves nothing; after COMMIT billing finds the rows in `v_returned_goods` by itself.
 return_count return_all(db::transaction& tx, const site::actor& by, const base::uuid& show_id);
 
 } // namespace coursegate::box_office

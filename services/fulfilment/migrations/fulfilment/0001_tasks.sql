@@ -1,9 +1,6 @@
 -- Authors also sell manual work, such as a review or a consultation. A package gives its buyer some units a day. Using
 -- one creates a task, and a worker does it.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table packages (
     package_id uuid primary key,
     course_id bigint not null,

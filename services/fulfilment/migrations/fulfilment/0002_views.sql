@@ -38,9 +38,12 @@ create view v_today as
     union all
     select 'packages', array[course_id], created_at, null, null, null from packages;
 
--- Purchases that have no unit left before `ends_at`. Rarer reasons for having none are told only by /work.
-create view v_used_days as
-    select d.user_id, t.order_id, d.package_id as item_id, d.ends_at
-    from buyer_days d join tasks t using (user_id, package_id, day) join packages p using (package_id)
-    where d.ends_at > now() and t.state <> 'cancelled'
-    group by d.user_id, t.order_id, d.package_id, d.ends_at, p.units_a_day having count(*) >= p.units_a_day;
+-- For the lesson page. `is_used_today`: the day's units are used up. Only /work shows rarer reasons for having none.
+create view v_current_packages as
+    select b.user_id, b.course_id, p.title, '/work?package=' || p.package_id as path,
+        exists (select from buyer_days d join tasks t using (user_id, package_id, day)
+            where d.user_id = b.user_id and d.package_id = p.package_id and t.order_id = b.order_id
+                and d.ends_at > now() and t.state <> 'cancelled'
+            group by d.ends_at having count(*) >= p.units_a_day) as is_used_today
+    from billing.v_bought_goods b join packages p on p.package_id = b.item_id
+    where b.since <= now() and coalesce(b.until > now(), true);

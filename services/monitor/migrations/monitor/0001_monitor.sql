@@ -47,6 +47,14 @@ create table videos (
 );
 create index videos_by_time on videos (confirmed_at);
 
+-- A school that enables monitor later sees its last day's figures at once. These videos bypass the event log, so they
+-- reach neither the counters behind the alerts nor the trace collector.
+insert into videos (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, exported_at)
+    select grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, now()
+    from access.v_grants
+    where lane = 'fresh' and seen_at is not null and confirmed_at > now() - interval '24 hours'
+        and coalesce(passed_after, seen_at) > confirmed_at - interval '1 day';
+
 -- The canary student's rounds. What opens a lesson to them is that a round says so, until it says no more.
 create table rounds (
     round_id uuid primary key, -- the request by which Stepik was asked, too

@@ -3,9 +3,6 @@
 -- The planner inlines events_between() and signs_of(). Keep each a single select in `language sql`, neither volatile
 -- nor strict.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- A page of the event log: after the first place, up to the second.
 create function events_between(after_xid xid8, after_seq bigint, last_xid xid8, last_seq bigint)
 returns table (event jsonb, type text, data jsonb, recorded_at timestamptz) language sql stable as $$

@@ -1,8 +1,5 @@
 -- Approved posts are sent on time, and edited when their facts change.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create function mark_placements_stale() returns trigger language plpgsql as $$
 begin
     update posts.placements set is_stale = state in ('asked', 'sent', 'unsure'),

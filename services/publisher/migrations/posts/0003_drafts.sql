@@ -1,9 +1,6 @@
 -- Drafts by a language model. A call takes up to a minute and costs money, so the request waits in a row, which also
 -- records the cost.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- A model's proposal for a post. The post changes only when a person takes the proposal.
 create table drafts (
     draft_id uuid primary key default gen_random_uuid(),

@@ -1,9 +1,6 @@
 -- Final exams, on which a certificate can depend. A student has the exam's own attempts, those that staff gave, and
 -- those bought. The time of an attempt runs only while the student can save answers.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table exams (
     exam_id uuid primary key,
     course_id bigint not null, -- staff who may change this course may change the exam
@@ -93,7 +90,7 @@ create table step_requests (
 -- A row for each bought try that no sitting has used.
 create function bought_tries(exam uuid, person uuid) returns table (order_id uuid) language sql stable as $$
     select b.order_id
-    from billing.v_bought_goods b, generate_series(1, b.quantity - b.returned
+    from accounts.v_bought_goods b, generate_series(1, b.quantity - b.returned
         - (select count(*) from rewards.sittings s where s.order_id = b.order_id and s.exam_id = exam))
     where b.user_id = person and b.item_id = exam and (b.until is null or b.until > now())
 $$;

@@ -1,8 +1,5 @@
 -- A student who finishes a course gets a certificate in the school's name.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- Pictures of handwritten signatures. An issued paper names its picture, so a new one changes no old paper.
 create table signature_pictures (
     sha256 text primary key, -- hex
@@ -98,7 +95,7 @@ create function left_out(courses bigint[]) returns table (stepik_user_id bigint)
     where s.stepik_user_id is not null and s.user_id in (
         select r.user_id from accounts.v_roles r where r.course_id is null or r.course_id = any(courses)
         union all select t.user_id from accounts.v_team_members t where t.course_id = any(courses)
-        union all select c.user_id from monitor.v_canary c)
+        union all select c.user_id from accounts.v_test_accounts c)
 $$;
 
 -- `missing`: what an earned certificate waits for, of exam, purchase and name. The page is /certificates/<code>.
@@ -125,7 +122,15 @@ create view certificates_faults as
 
 create view v_certificate_holders as select user_id from v_certificates;
 
-create view v_certified_courses as select distinct unnest(courses) as course_id from designs where is_on;
+-- For the dashboard and the bot. `path` is the page of the student's next step.
+create view v_awards as
+    select user_id, courses, state, earned_at,
+        case when missing[1] <> 'exam' or exam_id is not null then missing[1] end as missing,
+        case when state <> 'earned' then '/certificates/' || code
+            when missing[1] = 'exam' and exam_id is not null then '/exams/' || exam_id else '/certificates' end as path
+    from v_certificates;
+
+create view v_award_courses as select unnest(courses) as course_id, '/certificates' as path from designs where is_on;
 
 create view certificates_today as
     select 'certificate_issued' as kind, d.courses, c.issued_at as since, '/admin/rewards' as path,

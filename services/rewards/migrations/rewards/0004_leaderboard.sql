@@ -1,8 +1,5 @@
 -- Students' points and monthly ranks, shown without names.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- The courses in which places are switched on.
 create table ranked_courses (
     course_id bigint primary key,

@@ -41,8 +41,8 @@ constexpr db::statement select_certificate_cases{"rewards.certificate_cases", R"
       done.passed, done.last_passed_at, done.is_backfill,
       coalesce(c.name, (select n.first_name || ' ' || n.last_name from accounts.v_names n where n.user_id = p.user_id), '') as name,
       x.title as exam_title, x.percent, x.pass_percent, x.handed_in_at,
-      coalesce((select g.order_id from billing.v_bought_goods g where g.order_id = c.order_id and g.item_id = $1 limit 1),
-        (select g.order_id from billing.v_bought_goods g where g.user_id = p.user_id and g.item_id = $1 limit 1)) as paid_order_id,
+      coalesce((select g.order_id from accounts.v_bought_goods g where g.order_id = c.order_id and g.item_id = $1 limit 1),
+        (select g.order_id from accounts.v_bought_goods g where g.user_id = p.user_id and g.item_id = $1 limit 1)) as paid_order_id,
       c.certificate_id, coalesce(c.state, '') as state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_earlier,
       coalesce(c.courses @> $2, false) as has_earned, c.withdrawn_at is not null and c.withdrawn_by is null as is_refunded,
       exists (select from rewards.issues i join rewards.keys k on k.number = i.key_number

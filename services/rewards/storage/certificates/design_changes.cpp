@@ -11,6 +11,8 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -33,10 +35,11 @@ constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
     where d.design_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
 // The caller chooses a design's id, and billing knows goods by their id alone.
+// Channels have their ids even before billing is enabled.
 constexpr db::statement select_other_use_of_id{"rewards.other_use_of_design_id", R"(
     select from rewards.exams where exam_id = $1
-    union all select from billing.v_goods where item_id = $1 and slice <> 'rewards'
-    union all select from billing.v_goods_terms where item_id = $1 and slice <> 'rewards')"};
+    union all select from catalog.v_item_ids where item_id = $1 and owner <> 'rewards'
+    union all select from telegram.v_goods_terms where item_id = $1)"};
 
 constexpr db::statement upsert_design{"rewards.save_design", R"(
     insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
@@ -60,7 +63,7 @@ constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
 
 constexpr db::statement select_design_use{"rewards.design_use", R"(
     select from rewards.certificates where design_id = $1 and state <> 'earned'
-    union all select from billing.v_bought_goods where item_id = $1 limit 1)"};
+    union all select from accounts.v_bought_goods where item_id = $1 limit 1)"};
 
 constexpr db::statement delete_design_rows{"rewards.delete_design", R"(
     with earned as (delete from rewards.certificates where design_id = $1 and state = 'earned')
@@ -127,10 +130,13 @@ void must_own_to_move(
             texts::say("This certificate is in use. Only the author of all its courses can change them."));
 }
 
-void must_sell_all(const site::visitor& who, const std::vector<std::int64_t>& courses)
+void must_sell_all(const site::visitor& who, const design& wanted)
 {
+    if (wanted.is_sold && !slices::is_enabled("billing"))
+        throw site::wrong(
+            "is_sold", texts::say("Sales are not enabled on this site. Ask its administrator."));
     const auto may = site::rights_of(who, site::right::sales);
-    if (!std::ranges::all_of(courses, [&](auto id) { return may.changes(id); }))
+    if (!std::ranges::all_of(wanted.courses, [&](auto id) { return may.changes(id); }))
         throw site::invalid("is_sold",
             input::sentence{
                 std::string(texts::say(
@@ -229,7 +235,7 @@ design save_design(db::transaction& tx, const site::actor& by, const site::visit
     if (saved)
         must_own_to_move(tx, who, *saved, wanted);
     if (wanted.is_sold != (saved && saved->is_sold))
-        must_sell_all(who, wanted.courses);
+        must_sell_all(who, wanted);
     if ((!saved || (wanted.is_sold && !saved->is_sold)) && !tx.exec(select_other_use_of_id, id).empty())
         throw site::refused(site::refusal::conflict, site::slug::duplicate,
             "Something else has this id. Take a new one.", "id");

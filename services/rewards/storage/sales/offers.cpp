@@ -12,7 +12,7 @@ namespace {
 constexpr db::statement select_item_offer{"sales.offer_of", R"(
     select item_id, true as is_goods, t.is_paused, o.product_id, coalesce(o.state = 'on_sale', false) as is_on_sale,
       coalesce(o.can_be_paid, false) as can_be_paid
-    from rewards.v_goods_terms t left join billing.v_item_offers o using (item_id)
+    from rewards.v_goods_terms t left join catalog.v_item_offers o using (item_id)
     where item_id = $1 and exists (select from rewards.v_goods where item_id = $1)
     order by can_be_paid desc, is_on_sale desc, o.is_alone desc, o.created_at desc limit 1)"};
 

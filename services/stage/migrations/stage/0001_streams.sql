@@ -1,9 +1,6 @@
 -- A streamed show has one stream, from its announcement to its recording. Its state follows the encoder and the clock,
 -- even when a hook of the origin is lost.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- The row is made when it is first needed. Until then the stream is waiting.
 create table streams (
     show_id uuid primary key,

@@ -1,8 +1,5 @@
 -- Who may watch. A page gets a token, and the edges ask whether it is valid.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- One page on one device. A viewing outlives its tokens: the page gets a new token after a change of network.
 -- Each question of an edge updates the row, so no index names a column that a question changes.
 create table viewings (

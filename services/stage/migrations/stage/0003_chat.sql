@@ -1,8 +1,5 @@
 -- The chat of a stream, its reactions and its moderation.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- Whoever adds or hides a message holds this row's lock. So the numbers have no gaps, they are committed in their
 -- order, and a change belongs to the batch `n` + 1.
 create table chats (

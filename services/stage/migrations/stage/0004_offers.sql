@@ -1,8 +1,5 @@
 -- An author shows a product below the player, and viewers send tips.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- Each time that a product was shown. Title and price of the card are read from billing, so that they follow changes.
 create table offers (
     offer_id bigint generated always as identity primary key,

@@ -1,8 +1,5 @@
 -- Each stream is recorded, joined into one file when it ends, kept for a time, and may be added to a lesson.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- The files are MEDIA_DIR/recordings/<show_id>/<version>.mp4 and index.m3u8. The pieces have no rows: the folder is
 -- read.
 create table recordings (

@@ -1,8 +1,5 @@
 -- Who has watched, for how long, and how they rated the stream.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 -- How long a person has played the recording. Staff have no rows.
 create table replays (
     show_id uuid not null references streams on delete cascade,
@@ -32,7 +29,7 @@ create function count_replayed(show uuid, person uuid) returns void language sql
     where r.counted_at < now()
 $$;
 
--- box-office reads these two.
+-- These two extend the views of box-office with the same names.
 create view v_watchers as
     select show_id, user_id, min(since) as since
     from (select show_id, user_id, minute as since from viewed_minutes

@@ -14,3 +14,6 @@ create view v_faults as
 
 create view v_today as
     select * from studio_today;
+
+-- Tickets for a stream are sold before this schema has any row about it, so these shows keep the module enabled.
+create view announced_live_shows as select show_id from tickets.v_shows where is_live and state = 'announced';

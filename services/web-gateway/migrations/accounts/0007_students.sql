@@ -119,10 +119,6 @@ create view v_without_stepik as
     where u.stepik_user_id is null and u.deleted_at is null and u.email like '%@%' and u.email not like '%.invalid'
        and not exists (select 1 from user_roles r where r.user_id = u.id);
 
--- An empty placeholder. `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the
--- columns).
-create view v_personal_data as select null::text as part, null::uuid as user_id, null::jsonb as data where false;
-
 -- What each request needs to know of whoever has signed in.
 create view known_people as
     select u.id as user_id, u.email, u.first_name, u.last_name, u.locale, u.time_zone, u.deleted_at,

@@ -29,22 +29,3 @@ create table backups (
 );
 
 create view v_boomstream_pause as select paused_at, paused_by, reason from boomstream_pause;
-
--- An empty placeholder. `coursegate-ctl migrate` puts the slices' inboxes in its place
--- (libs/slices/src/handled_messages.cpp).
-create view v_handled_messages as select null::text as slice, null::text as handler, null::text as message_id where false;
-
--- `coursegate-ctl migrate` replaces this view by the sum of the slices' own.
-create view v_faults as
-    select null::text as slice, null::text as kind, null::bigint as course_id, null::uuid as user_id, null::timestamptz as since,
-           null::bigint as n, null::bigint as people, null::text as detail, null::jsonb as reasons
-    where false;
-
--- `coursegate-ctl migrate` replaces this view by the sum of the slices' own.
-create view v_today as
-    select null::text as slice, null::text as kind, null::bigint[] as courses, null::timestamptz as since,
-           null::text as path, null::text as currency, null::bigint as amount
-    where false;
-
--- `coursegate-ctl migrate` replaces this view by the sum of the slices' own.
-create view v_student_pages as select null::text as path, null::uuid as user_id where false;

@@ -11,7 +11,7 @@
 #include "storage/requests.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/slices/personal_data.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -38,7 +38,7 @@ constexpr db::statement update_language{"accounts.change_own_language",
 
 constexpr db::statement select_notices{"accounts.notices_of", R"(
     select notice_telegram, notice_email, to_char(quiet_from, 'HH24:MI') as quiet_from,
-      to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null or exists (select from billing.v_offer_consents o
+      to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null or exists (select from accounts.v_offer_consents o
         where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity')) as wants_offers
     from accounts.users where id = $1)"};
 
@@ -52,13 +52,13 @@ constexpr db::statement update_notices{"accounts.change_notices",
     "update accounts.users set notice_telegram = $2, notice_email = $3, quiet_from = $4::time,"
     " quiet_to = $5::time, changed_at = now() where id = $1"};
 
-// $2: the names of the other slices' parts, including the parts that have no data. The actions of other
+// $2, $3: the other slices and their keys in the file, even if they have no data. The actions of other
 // people are listed without their names and without their internal notes. '0' is the character after '/'.
 constexpr db::statement select_all{"accounts.all_about", R"(
     with me as (select * from accounts.users where id = $1)
     select jsonb_pretty((select coalesce(jsonb_object_agg(p.part, (select coalesce(jsonb_agg(d.data), '[]')
-            from accounts.v_personal_data d where d.part = p.part and d.user_id = $1)), '{}')
-          from unnest($2::text[]) as p (part)) || jsonb_build_object(
+            from accounts.v_personal_data d where d.slice = p.slice and d.user_id = $1)), '{}')
+          from unnest($2::text[], $3::text[]) as p (slice, part)) || jsonb_build_object(
         'made_at', now(),
           'user', (select jsonb_build_object('id', id, 'email', case when email not like '%.invalid' then email end, 'first_name', first_name, 'last_name',
               last_name,
@@ -73,7 +73,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           'notices', (select jsonb_build_object('by_telegram', notice_telegram, 'by_email', notice_email,
               'quiet_from', quiet_from, 'quiet_to', quiet_to, 'offers_consent', offers_consent,
               'offers_decided_at', offers_decided_at, 'offers_consents_in_orders', (select
-                coalesce(jsonb_agg(to_jsonb(o) - 'user_id'), '[]') from billing.v_offer_consents o where o.user_id = $1)) from me),
+                coalesce(jsonb_agg(to_jsonb(o) - 'user_id' - 'slice'), '[]') from accounts.v_offer_consents o where o.user_id = $1)) from me),
           'roles', (select coalesce(jsonb_agg(jsonb_build_object('role', role, 'course_id', course_id,
                   'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1 and role <> 'member'),
           'teams', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'rights', rights)), '[]')
@@ -293,7 +293,13 @@ void change_notices(db::transaction& tx, const actor& by, const base::uuid& user
 
 std::string all_about(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::get<std::string>(tx.exec(select_all, user_id, slices::personal_data_parts())[0], "all_about");
+    std::vector<std::string> services, parts;
+    for (const auto& s : slices::enabled())
+        if (s.extends("accounts.v_personal_data")) {
+            services.push_back(s.service);
+            parts.push_back(s.schemas.front());
+        }
+    return db::get<std::string>(tx.exec(select_all, user_id, services, parts)[0], "all_about");
 }
 
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)

@@ -1,9 +1,6 @@
 -- Authors' programs learn what happens in their courses from signed HTTP requests, which are repeated until they
 -- arrive.
 
--- Functions here read views of other schemas, which may be migrated later.
-set local check_function_bodies = off;
-
 create table webhooks (
     webhook_id uuid primary key,
     user_id uuid, -- whose it is; nothing: the admin token's

@@ -13,7 +13,7 @@
 // lessons. With an entitlement the lesson's rule may decide, as for everybody else, and the access that the
 // rule opens ends with the entitlement.
 //
-// To add another cause of access, a daemon publishes its own view (`entitles`, see libs/slices). This code
+// To add another cause of access, a daemon extends access.v_entitlements (see libs/slices). This code
 // does not change.
 #pragma once
 

@@ -1,6 +1,6 @@
 // entitlement_changed: a user bought a course or some of its lessons, was given or won them, or such an
 // entitlement has ended. access.v_entitlements holds the current state; the event only tells readers to check
-// it. Published by every daemon whose slice.json names a view as `entitles`, in the transaction that changes
+// it. Published by every daemon that extends access.v_entitlements, in the transaction that changes
 // what the view shows; read by boomstream-grant, web-gateway's feed. An `until` that passes needs no event.
 #pragma once
 

@@ -1,13 +1,9 @@
-// The kinds of faults that slices declare, and the view that joins their faults. libs/faults reads both; its
+// The kinds of faults that slices declare for their rows in accounts.v_faults. libs/faults reads both; its
 // README has the columns and the members.
 #pragma once
 
 #include <string>
 #include <vector>
-
-namespace coursegate::db {
-class session;
-}
 
 namespace coursegate::slices {
 
@@ -25,8 +21,5 @@ struct fault_kind
     std::string runbook;             // the anchor in docs/runbook.md; only for operators
     std::string command;             // that mends it; empty: `page` does
 };
-
-// Makes accounts.v_faults the sum of the views that slices name as `faults`, as join_entitlements does it.
-void join_faults(db::session& owner);
 
 } // namespace coursegate::slices

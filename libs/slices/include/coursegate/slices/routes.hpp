@@ -24,6 +24,15 @@ enum class audience
 
 std::string_view to_string(audience a); // "students", as in slice.json
 
+// What a page is to the core, which links to it without knowing its path or its service (page_roles.hpp).
+enum class page_role
+{
+    none,
+    shop,
+    purchases,
+    invitations,
+};
+
 struct route
 {
     std::string method; // GET, POST, PUT, PATCH or DELETE
@@ -39,6 +48,7 @@ struct route
     bool uses_microphone = false;
     bool uses_video = false; // the page may play live streams, and fetch from MEDIA_URL
     bool uses_wasm = false;  // the page, or the worker whose script the route serves, may run WebAssembly
+    page_role role = page_role::none;
 };
 
 // Where an entry for staff stands.
@@ -48,6 +58,8 @@ enum class menu_place
     menu,     // in the menu itself
     students, // a tab of Students
     health,   // no entry: the page is a section of the page Health
+    course,   // a tab of each course; the link has ?course=<id>
+    student,  // a link on the page of each student; it has ?student=<id>
 };
 
 struct navigation_entry

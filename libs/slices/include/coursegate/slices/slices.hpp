@@ -8,10 +8,12 @@
 #include "coursegate/amqp/topology.hpp"
 #include "coursegate/db/migrations.hpp"
 #include "coursegate/slices/calls.hpp"
+#include "coursegate/slices/extensions.hpp"
 #include "coursegate/slices/faults.hpp"
 #include "coursegate/slices/routes.hpp"
 #include "coursegate/slices/today.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,30 +30,24 @@ struct sealed_column
 
 struct slice
 {
-    std::string service;                  // "stepik-sync"
+    std::string service;    // "stepik-sync"
+    bool is_module = false; // false: a part of the core
+    std::string summary;    // one line in English
+    std::vector<std::string> required_modules;
     std::vector<std::string> schemas;     // the schemas it owns; the first holds outbox, inbox, leases
     std::vector<std::string> reads;       // views of others it may select: "catalog.v_courses"
     std::vector<std::string> append_only; // its own tables in which its role may only insert and select
+    std::vector<std::string> disposable;  // its own tables whose rows may be dropped with the module
+    std::vector<std::string> in_use;      // its own views whose rows, like its data, forbid disabling it
     std::vector<std::string> publishes;   // routing keys: "lesson_passed.v1"
     std::vector<std::string> works;  // events that are work for this slice alone; no other slice may listen
     std::vector<amqp::queue> queues; // with the binding "*" already expanded: see all()
     std::vector<route> routes;       // the routes it serves behind web-gateway
     std::vector<navigation_entry> navigation;
     std::vector<api_scope> scopes; // that a key to the JSON API may have for them
-    std::string entitles;          // its view that says who has a right to which course; empty: none
-    std::string reserves;          // its view with courses that open to nobody else; empty: none
-    std::string goods;             // its view with what can be sold beside lessons; empty: nothing
-    std::string goods_terms;       // its view with the goods that are sold by the piece; empty: none are
-    std::string stocks;            // its view with the limits of its goods; empty: none runs out
-    std::string returned_goods;    // its view with the pieces that were given back; empty: none ever is
-    std::string goods_standings;   // its view with where people stand with these goods; empty: nothing to say
-    std::string used_goods;        // its view with the purchases that are used up; empty: none ever is
-    std::string listings;       // its view with the goods for which billing keeps the products; empty: none
-    std::string listing_guests; // its view with who may order a restricted listing; empty: nobody
-    std::string personal_data;  // its view with what it keeps about people; empty: nothing
-    std::string faults;         // its view with what is broken now; empty: none
+    std::vector<extension_point> extension_points;
+    std::vector<extension> extensions;
     std::vector<fault_kind> fault_kinds;
-    std::string today; // its view with what waits for staff, and what has happened; empty: none
     std::vector<today_line> today_lines;
     std::vector<sealed_column> boxes;      // all of its tables', those that every slice has among them
     bool redrives = false;                 // it may read any service's dead letters, to show and redrive them
@@ -61,7 +57,9 @@ struct slice
     represented speaks_for = represented::nobody;
     std::vector<std::string>
         audits; // the subjects ("guest") and single deeds ("course.for_buyers") that it notes
+    std::map<std::string, std::string> audit_labels; // texts of the catalogue, by action
 
+    bool extends(std::string_view point) const;  // "access.v_entitlements"
     bool may_audit(std::string_view what) const; // whether `audits` covers a deed such as "guest.invite"
 
     std::string role() const;         // "coursegate_stepik_sync": default login role
@@ -69,18 +67,19 @@ struct slice
     std::string search_path() const;  // "learning"
 };
 
-// Every slice of the build, sorted by service name. The order ignores which views a slice reads, because
-// migrations refer only to their own schemas. A queue with the binding "*" gets every event of every slice
-// except the slices' `works`. Throws std::logic_error naming the file and the member that is wrong.
+// Every slice of the build, enabled or not (modules.hpp), with all integrations, sorted by service name. A
+// queue with the binding "*" gets every event of every slice except the slices' `works`. Throws
+// std::logic_error naming the file and the member that is wrong.
 const std::vector<slice>& all();
-const slice& find(const std::string& service); // throws std::logic_error on an unknown name
+// The slice as enabled() has it; a disabled module as all() has it. Throws std::logic_error on an unknown name.
+const slice& find(const std::string& service);
 
-// The queues of one service, or of all.
+// The queues of one service, or of all that are enabled.
 amqp::topology topology_of(const slice& s);
 amqp::topology whole_topology();
 
-// Migrations of all slices, each slice's own preceded by the built-in one that creates outbox, inbox and
-// leases.
+// The migrations of the enabled slices: a generated one for each extension point, then those of the core, then
+// each module's after those of the modules that it requires. A slice begins with the built-in migrations.
 std::vector<db::migration> migrations();
 
 // Creates or alters the login roles and grants each exactly what its slice declares: CONNECT, its own

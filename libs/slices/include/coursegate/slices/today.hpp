@@ -1,4 +1,4 @@
-// The lines that slices add to the staff's first page, Today, and the view that joins the rows behind them.
+// The lines that slices add to the staff's first page, Today, for their rows in accounts.v_today.
 // The README of this library has the columns and the members.
 #pragma once
 
@@ -6,10 +6,6 @@
 
 #include <string>
 #include <vector>
-
-namespace coursegate::db {
-class session;
-}
 
 namespace coursegate::slices {
 
@@ -23,8 +19,5 @@ struct today_line
     right needs = right::owner;
     bool is_news = false; // counts what happened since the reader's midnight; otherwise what waits
 };
-
-// Makes accounts.v_today the sum of the views that slices name as `today`, as join_entitlements does it.
-void join_today(db::session& owner);
 
 } // namespace coursegate::slices

@@ -16,7 +16,7 @@ namespace coursegate::testkit {
 class database
 {
 public:
-    // `migrated`: with every slice's schema and the roles of slices::all() (password "test"); false: empty.
+    // `migrated`: with the schemas and the roles of slices::enabled() (password "test"); false: empty.
     explicit database(bool migrated = true);
     ~database();
     database(const database&) = delete;

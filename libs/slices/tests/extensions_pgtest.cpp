@@ -1,4 +1,4 @@
-#include "coursegate/slices/entitlements.hpp"
+#include "coursegate/slices/extensions.hpp"
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/testkit/database.hpp"
@@ -11,8 +11,8 @@ using namespace coursegate;
 
 namespace {
 
-const std::vector<slices::named_view> shop_alone{{"shop", "shop.v_sold"}};
-const std::vector<slices::named_view> both{{"raffle", "raffles.v_invited"}, {"shop", "shop.v_sold"}};
+const std::vector<slices::extension> shop_alone{{"shop", "shop.v_sold"}};
+const std::vector<slices::extension> both{{"raffle", "raffles.v_invited"}, {"shop", "shop.v_sold"}};
 
 // Two slices that say who may see what.
 struct market
@@ -38,7 +38,10 @@ struct market
     {
         data.owner().transact([&](db::transaction& tx) { tx.exec_script(sql); });
     }
-    void join(const std::vector<slices::named_view>& all) { slices::join_entitlements(data.owner(), all); }
+    void join(const std::vector<slices::extension>& all)
+    {
+        slices::join_extension(data.owner(), "access.v_entitlements", all);
+    }
 
     std::string all_rows(db::session& reader)
     {
@@ -84,8 +87,8 @@ TEST_CASE("courses for buyers only are those that some slice names, as long as i
     market m;
     static constexpr db::statement paths{"test.paths",
         "select coalesce(string_agg(slice || path || free_lessons::text, ' '), '') as paths from access.v_reserved_courses"};
-    const auto all = [&](const std::vector<slices::named_view>& reserving) {
-        slices::join_reserved_courses(m.data.owner(), reserving);
+    const auto all = [&](const std::vector<slices::extension>& reserving) {
+        slices::join_extension(m.data.owner(), "access.v_reserved_courses", reserving);
         db::session me(m.data.settings_as("boomstream-grant"));
         return me.transact(
             [](db::transaction& tx) { return db::get<std::string>(tx.exec(paths)[0], "paths"); });
@@ -104,21 +107,6 @@ TEST_CASE("a view that lacks a column is named, and the sum stays as it was")
             Catch::Contains("lesson_id, since, until, source, cause, by_rule"));
     CHECK_THROWS_WITH(m.join({{"raffle", "raffles.v_none"}}), Catch::Contains("raffles.v_none"));
     CHECK(m.all_rows(m.data.owner()) == "shop 5 order 7 purchase by rule");
-}
-
-TEST_CASE("on the way back to an earlier version a sum keeps the column that a later one has added")
-{
-    market m;
-    m.run(R"(
-    create or replace view access.v_reserved_courses as select null::text as slice, null::bigint as course_id,
-      null::timestamptz as since, null::text as path, null::bigint[] as free_lessons, null::text as colour;
-    comment on view access.v_reserved_courses is 'of a later version';
-    create view shop.v_coloured as select *, 'blue' as colour from shop.v_for_buyers)");
-    slices::join_reserved_courses(m.data.owner(), {{"shop", "shop.v_coloured"}});
-    static constexpr db::statement colour{
-        "test.colour", "select slice || course_id || colour as seen from access.v_reserved_courses"};
-    m.data.owner().transact(
-        [](db::transaction& tx) { CHECK(db::get<std::string>(tx.exec(colour)[0], "seen") == "shop5blue"); });
 }
 
 TEST_CASE("while somebody reads for long, others read on: the new sum waits")

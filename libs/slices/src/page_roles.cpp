@@ -1,0 +1,28 @@
+#include "coursegate/slices/page_roles.hpp"
+
+#include "coursegate/slices/modules.hpp"
+
+namespace coursegate::slices {
+
+role_page page_with(page_role role)
+{
+    for (const auto& s : enabled())
+        for (const auto& r : s.routes)
+            if (r.role == role && r.path.find('{') == std::string::npos)
+                return {s.service, r.path};
+    return {};
+}
+
+page_role role_of_page(std::string_view target)
+{
+    const auto first_segment = [](std::string_view path) {
+        return path.substr(0, path.find_first_of("/?#", 1));
+    };
+    for (const auto& s : enabled())
+        for (const auto& r : s.routes)
+            if (r.role != page_role::none && first_segment(r.path) == first_segment(target))
+                return r.role;
+    return page_role::none;
+}
+
+} // namespace coursegate::slices

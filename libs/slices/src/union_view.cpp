@@ -1,0 +1,112 @@
+#include "union_view.hpp"
+
+#include "coursegate/db/table_changes.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/log/log.hpp"
+#include "coursegate/slices/modules.hpp"
+
+#include <fmt/format.h>
+
+#include <stdexcept>
+
+namespace coursegate::slices {
+
+namespace {
+
+// The view's comment stores the query that the view was built from.
+constexpr db::statement find_joined{
+    "slices.joined_of", "select coalesce(obj_description($1::regclass, 'pg_class'), '') as joined"};
+constexpr db::statement find_missing{"slices.missing_columns", R"(
+    select array(select name from unnest($2::text[]) name where not exists (select from pg_attribute
+      where attrelid = to_regclass($1) and attname = name and not attisdropped)) as missing)"};
+
+std::string select_nothing(const extension_point& point)
+{
+    std::string out = "select null::text as slice";
+    for (const auto& c : point.columns)
+        out += fmt::format(R"(, null::{} as "{}")", c.type, c.name);
+    return out + " where false";
+}
+
+std::string select_part(const extension_point& point, const extension& part)
+{
+    auto out = fmt::format("select '{}'::text as slice", part.service);
+    for (const auto& c : point.columns) {
+        const auto constant = part.constants.find(c.name);
+        const auto value =
+            constant == part.constants.end() ? '"' + c.name + '"' : "'" + constant->second + "'";
+        out += fmt::format(R"(, {}::{} as "{}")", value, c.type, c.name);
+    }
+    return out + " from " + part.view;
+}
+
+std::string select_union(const extension_point& point, const std::vector<extension>& parts)
+{
+    std::string out;
+    for (const auto& part : parts)
+        out += (out.empty() ? "" : " union all ") + select_part(point, part);
+    return out.empty() ? select_nothing(point) : out;
+}
+
+void require_columns(db::transaction& tx, const extension_point& point, const extension& part)
+{
+    std::vector<std::string> names;
+    for (const auto& c : point.columns)
+        if (!part.constants.contains(c.name))
+            names.push_back(c.name);
+    const auto missing =
+        db::get<std::vector<std::string>>(tx.exec(find_missing, part.view, names)[0], "missing");
+    if (!missing.empty())
+        throw std::runtime_error(
+            fmt::format("services/{}/slice.json extends {} with {}, which does not exist or lacks {}",
+                part.service, point.view, part.view, fmt::join(missing, ", ")));
+}
+
+void call_on_change(db::transaction& tx, const extension_point& point, std::vector<std::string> services)
+{
+    for (const auto& s : all())
+        services.push_back(s.service);
+    const auto sql = fmt::format("select {}($1)", point.on_change);
+    tx.exec(db::statement{"slices.on_change", sql, false}, services);
+}
+
+} // namespace
+
+db::migration migration_of(const extension_point& point)
+{
+    const auto dot = point.view.find('.');
+    return {point.view.substr(0, dot), fmt::format("0000_{}.sql", point.view.substr(dot + 1)),
+        fmt::format("create view {} as {};\n", point.view, select_nothing(point))};
+}
+
+std::vector<extension> extensions_of(const extension_point& point)
+{
+    std::vector<extension> out;
+    for (const auto& s : enabled())
+        for (const auto& part : s.extensions)
+            if (part.point == point.view)
+                out.push_back(part);
+    return out;
+}
+
+void replace_union(db::transaction& tx, const extension_point& point, const std::vector<extension>& parts)
+{
+    const auto query = select_union(point, parts);
+    if (db::get<std::string>(tx.exec(find_joined, point.view)[0], "joined") == query)
+        return;
+    std::vector<std::string> services;
+    for (const auto& part : parts) {
+        require_columns(tx, point, part);
+        services.push_back(part.service);
+    }
+    db::wait_briefly_for_locks(tx);
+    tx.exec_script(fmt::format(
+        "create or replace view {0} as {1}; comment on view {0} is $sql${1}$sql$", point.view, query));
+    // From here on no transaction reads the old view, and every transaction that had read it has committed.
+    if (!point.on_change.empty())
+        call_on_change(tx, point, services);
+    log::info(
+        "views joined", {{"view", point.view}, {"slices", fmt::format("{}", fmt::join(services, ", "))}});
+}
+
+} // namespace coursegate::slices
