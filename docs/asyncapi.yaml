@@ -456,7 +456,7 @@ channels:
       An author wants to take exam questions from a course's steps. The steps and their right answers never travel in an event.
     x-published-by: [rewards]
     x-read-by:
-      - {service: stepik-sync, queue: stepik-sync.work}
+      - {service: stepik-sync, queue: stepik-sync.questions}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -679,6 +679,25 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/stars_answered.v1.schema.json'}
+  post_answered.v1:
+    description: >-
+      A wanted post has an outcome. The outcome stands in the slice's views; the event only says that it is worth looking.
+    x-published-by: [telegram-bot]
+    x-read-by:
+      - {service: publisher, queue: publisher.answers}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_post_answered
+      message:
+        name: post_answered
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/post_answered.v1.schema.json'}
   gift_answered.v1:
     description: >-
       A wanted gift is done, refused, unknown or not done. The outcome stands in the slice's views; the event only says that it is worth looking.
@@ -717,25 +736,6 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/gift_list_changed.v1.schema.json'}
-  post_answered.v1:
-    description: >-
-      A wanted post has an outcome. The outcome stands in the slice's views; the event only says that it is worth looking.
-    x-published-by: [telegram-bot]
-    x-read-by:
-      - {service: publisher, queue: publisher.answers}
-      - {service: web-gateway, queue: web-gateway.feed}
-    bindings:
-      amqp: {$ref: '#/components/channelBindings/events'}
-    subscribe:
-      operationId: receive_post_answered
-      message:
-        name: post_answered
-        schemaFormat: application/schema+json;version=draft-07
-        payload:
-          allOf:
-            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
-            - properties:
-                data: {$ref: '../proto-schemas/events/post_answered.v1.schema.json'}
   course_connected.v1:
     description: >-
       An author connected a course or changed its keys, or the gateway started with a course in its environment.
