@@ -2,6 +2,7 @@
 
 #include "handlers/broadcasts/screens.hpp"
 #include "handlers/channels/standing.hpp"
+#include "handlers/members/site_routes.hpp"
 #include "handlers/members/updates.hpp"
 #include "handlers/staff/screens.hpp"
 #include "handlers/students/screens.hpp"
@@ -18,7 +19,7 @@ namespace {
 
 using entry = std::pair<std::string_view, turn_handler>;
 
-constexpr std::array<entry, 16> commands{{
+constexpr std::array<entry, 15> commands{{
     {"start", start},
     {"help", help},
     {"courses", show_courses},
@@ -30,7 +31,6 @@ constexpr std::array<entry, 16> commands{{
     {"notify", choose_notices},
     {"site", open_site},
     {"stop", stop},
-    {"paysupport", pay_support},
     {"admin", staff_menu},
     {"link", offer_linking},
     {"menu", show_courses},
@@ -38,14 +38,13 @@ constexpr std::array<entry, 16> commands{{
 }};
 
 // Keyed by the part of a button's data before the first _.
-constexpr std::array<entry, 18> buttons{{
+constexpr std::array<entry, 17> buttons{{
     {"courses", show_courses},
     {"back", show_modules},
     {"sec", show_module},
     {"lesson", show_lesson},
     {"my", my_videos},
     {"check", check_now},
-    {"buy", buy},
     {"faq", show_faq_entry},
     {"ask", begin_question},
     {"reply", begin_answer},
@@ -84,8 +83,17 @@ turn_handler find(const std::array<entry, N>& all, std::string_view name)
     return nullptr;
 }
 
+template <std::size_t N, class Route>
+turn_handler find(const std::array<entry, N>& own, const std::vector<Route>& added, std::string_view name)
+{
+    if (const auto handle = find(own, name))
+        return handle;
+    const auto found = std::ranges::find(added, name, &Route::name);
+    return found == added.end() ? nullptr : found->handle;
+}
+
 // "/start@our_bot lesson_5": in a group a command may be meant for another bot.
-turn_handler use_for_command(turn& t)
+turn_handler use_for_command(const tools& with, turn& t)
 {
     std::string_view text = t.update.text;
     const auto end = std::min(text.find_first_of(" \n"), text.size());
@@ -97,18 +105,19 @@ turn_handler use_for_command(turn& t)
     }
     const auto first = text.find_first_not_of(" \n", end);
     t.argument = first == text.npos ? std::string() : std::string(text.substr(first));
-    const auto found = find(commands, name);
+    const auto found = find(commands, with.hooks.commands, name);
     return found != nullptr || t.update.is_group ? found : help;
 }
 
 } // namespace
 
-turn_handler handler_for(turn& t)
+turn_handler handler_for(const tools& with, turn& t)
 {
     const auto& u = t.update;
     if (u.what == happened::pressed) {
-        const auto found = find(buttons, std::string_view(u.data).substr(0, u.data.find('_')));
-        return found != nullptr ? found : help; // a button of an old menu
+        const auto found =
+            find(buttons, with.hooks.buttons, std::string_view(u.data).substr(0, u.data.find('_')));
+        return found != nullptr ? found : help; // a button of an old menu, or of a disabled module
     }
     if (u.what == happened::asked_to_join || u.what == happened::member_changed)
         return note_member;
@@ -121,7 +130,7 @@ turn_handler handler_for(turn& t)
     if (u.text.empty())
         return u.is_group ? nullptr : only_text;
     if (u.text.starts_with('/'))
-        return use_for_command(t);
+        return use_for_command(with, t);
     if (t.question && t.question->telegram_id == u.from.id)
         return find(questions, std::string_view(t.question->step).substr(0, t.question->step.find('.')));
     if (u.is_group)
@@ -129,6 +138,15 @@ turn_handler handler_for(turn& t)
     // Accept a mailed code without an open question: the person may have used other screens until the letter
     // came.
     return !t.known && is_mailed_code(u.text) ? answer_linking : help;
+}
+
+std::vector<site::inner_route> site_routes(const letter_context& d, const channel_context& channels)
+{
+    auto out = write_page(d);
+    for (const auto& more :
+        {history_pages(d), automatic_page(d), broadcasts_api(d), channel_routes(channels), member_routes(d)})
+        out.insert(out.end(), more.begin(), more.end());
+    return out;
 }
 
 } // namespace coursegate::telegram_bot

@@ -1,11 +1,16 @@
-// Maps commands, buttons and questions to their handlers.
+// Maps commands, buttons, questions and HTTP requests to their handlers.
 #pragma once
 
+#include "handlers/broadcasts/site_routes.hpp"
+#include "handlers/channels/site_routes.hpp"
 #include "handlers/conversation/turn.hpp"
 
 namespace coursegate::telegram_bot {
 
 // nullptr: the update is not for this bot. Fills in turn::argument.
-turn_handler handler_for(turn& t);
+turn_handler handler_for(const tools& with, turn& t);
+
+// The pages and the API behind web-gateway. Both contexts must outlive the routes.
+std::vector<site::inner_route> site_routes(const letter_context& d, const channel_context& channels);
 
 } // namespace coursegate::telegram_bot

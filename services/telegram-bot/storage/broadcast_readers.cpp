@@ -46,9 +46,9 @@ constexpr db::statement select_reader{"telegram.reader_of_letter", R"(
     left join accounts.v_people_in_need p on p.need in ('stuck', 'away') and p.course_id = c.course_id
       and p.stepik_user_id = e.stepik_user_id
     cross join lateral (select e.stepik_user_id is not null
-        or exists (select from billing.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
+        or exists (select from accounts.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
       exists (select from access.v_grants g where g.user_id = $1 and g.course_id = c.course_id) as has_video,
-      exists (select from billing.v_orderers o where o.user_id = $1 and o.course_id = c.course_id) as has_ordered) k
+      exists (select from telegram.v_orderers o where o.user_id = $1 and o.course_id = c.course_id) as has_ordered) k
     where r.user_id = $1 and (k.is_student or k.has_video or k.has_ordered or $4
       or exists (select from accounts.v_emails m where m.user_id = $1 and m.made_by = 'user/' || $3::uuid))
     order by p.need desc nulls last, k.is_student desc, k.has_video or k.has_ordered desc, c.course_id limit 1)"};

@@ -89,12 +89,12 @@ constexpr db::statement update_channel_gifts{"telegram.give_channel", R"(
 
 constexpr db::statement select_channel_shows{"telegram.shows_for_channel", R"(
     select s.show_id, s.title, s.starts_at, g.show_id is not null as is_ticked
-    from tickets.v_shows s left join channel_shows g on g.show_id = s.show_id and g.channel_id = $1
+    from telegram.v_shows s left join channel_shows g on g.show_id = s.show_id and g.channel_id = $1
     where s.course_id = $2 and (g.show_id is not null or s.state = 'announced' and s.ends_at > now())
     order by s.starts_at, s.show_id)"};
 
 constexpr db::statement select_channel_products{"telegram.is_channel_on_sale",
-    "select from billing.v_item_offers where item_id = $1 and state = 'on_sale'"};
+    "select from catalog.v_item_offers where item_id = $1 and state = 'on_sale'"};
 
 constexpr db::statement select_proved_telegram{"telegram.has_proved_telegram",
     "select from accounts.v_students where user_id = $1 and telegram_id is not null"};

@@ -18,7 +18,7 @@ constexpr db::statement select_own_channels{"telegram.own_channels", R"(
       from telegram.channel_rights() where user_id = $1 group by channel_id) r
     join channels c using (channel_id) left join channel_doors d using (channel_id)
     left join catalog.v_course_heads h using (course_id)
-    left join unnest((select range_agg(tstzrange(b.since, b.until)) from billing.v_bought_goods b
+    left join unnest((select range_agg(tstzrange(b.since, b.until)) from accounts.v_bought_goods b
       where b.user_id = $1 and b.item_id = c.channel_id and b.returned < b.quantity
         and coalesce(b.until > b.since, true))) paid on paid @> r.until
     left join channel_members m on m.channel_id = c.channel_id

@@ -6,7 +6,7 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(
     member_step, (), (step, channel_id, bot, chat_id, telegram_id, claim, ban_until, invite_link))
-BOOST_DESCRIBE_STRUCT(member_news, (), (title, course_id, loss, product_id, show_id, language_code))
+BOOST_DESCRIBE_STRUCT(member_news, (), (title, course_id, loss, product_id, show_path, language_code))
 
 namespace {
 
@@ -69,7 +69,8 @@ constexpr db::statement upsert_member_pause{"telegram.pause_member_calls", R"(
 constexpr db::statement select_member_news{"telegram.member_news", R"(
     select c.title, coalesce(c.course_id, 0) as course_id, coalesce(m.loss, '') as loss,
       telegram.product_of_channel(c.channel_id) as product_id,
-      case when m.loss = 'ticket_gone' then m.source::uuid end as show_id, m.language_code
+      m.language_code, case when m.loss = 'ticket_gone' then
+        (select path from telegram.v_shows where show_id = m.source::uuid) end as show_path
     from channel_members m join channels c using (channel_id) where m.channel_id = $1 and m.telegram_id = $2)"};
 
 } // namespace

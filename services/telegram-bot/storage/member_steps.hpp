@@ -59,7 +59,7 @@ struct member_news
     std::int64_t course_id = 0;
     std::string loss; // as loss_of() in SQL names it; empty: the person has the channel, or never had it
     std::optional<base::uuid> product_id{}; // sells the channel
-    std::optional<base::uuid> show_id{};    // gave the channel with a ticket that is gone
+    std::optional<std::string> show_path{}; // of the event that gave the channel with a ticket that is gone
     std::string language_code;              // Telegram's
 };
 member_news news_for(db::transaction& tx, const member_step& s);

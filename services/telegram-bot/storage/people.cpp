@@ -86,6 +86,9 @@ constexpr db::statement delete_stray_gifts_of_who_left{"telegram.forget_stray_gi
     delete from stray_gifts g using accounts.v_left_chats l
     where g.chat_id = l.telegram_id and g.found_at <= l.left_at)"};
 
+constexpr db::statement update_gift_receiver{
+    "telegram.join_gift_receivers", "update gift_calls set user_id = $2 where user_id = $1"};
+
 // The call itself stays: it accounts for Stars. A gift that still waits is refused for want of a receiver.
 constexpr db::statement update_gift_receivers{"telegram.forget_gift_receivers", R"(
     update gift_calls c set user_id = null, message = ''
@@ -196,6 +199,11 @@ void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
 void forget_strangers(db::transaction& tx)
 {
     tx.exec(delete_strangers);
+}
+
+void join_gift_receivers(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(update_gift_receiver, from, to);
 }
 
 } // namespace coursegate::telegram_bot

@@ -39,4 +39,7 @@ void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only 
 // Erases the names of people without an account who have been silent for a month.
 void forget_strangers(db::transaction& tx);
 
+// Like erasure, this runs whatever MODULES says: otherwise a joined account would lose its waiting gifts.
+void join_gift_receivers(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+
 } // namespace coursegate::telegram_bot

@@ -19,7 +19,7 @@ constexpr db::statement select_senders{"telegram.senders_of", R"(
           and not exists (select from accounts.v_stepik_notes n where n.user_id = $1
             and (e.course_id <> all (n.courses) or ($3 and s.telegram_id is null and not exists (
               select from accounts.v_emails p where p.user_id = $1 and p.proved_at is not null)))))
-      or exists (select from billing.v_buyers where user_id = $1 and course_id in (select course_id from theirs))
+      or exists (select from accounts.v_buyers where user_id = $1 and course_id in (select course_id from theirs))
       as is_student)"};
 
 // One lock for all senders: such notices are rare, and several locks could deadlock.

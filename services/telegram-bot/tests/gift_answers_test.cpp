@@ -1,6 +1,6 @@
 // What Telegram's answers about gifts mean, and which of its files are let in.
-#include "clients/star_calls.hpp"
-#include "clients/sticker_files.hpp"
+#include "integrations/rewards/clients/gift_api.hpp"
+#include "integrations/rewards/clients/sticker_files.hpp"
 
 #include "coursegate/http/gzip.hpp"
 

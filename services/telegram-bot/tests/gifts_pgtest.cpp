@@ -1,6 +1,6 @@
-#include "handlers/stars/gift_lists.hpp"
-#include "handlers/stars/gifts.hpp"
-#include "handlers/stars/invoices.hpp"
+#include "integrations/billing/handlers/invoices.hpp"
+#include "integrations/rewards/handlers/gift_lists.hpp"
+#include "integrations/rewards/handlers/gifts.hpp"
 #include "playground.hpp"
 #include "storage/people.hpp"
 

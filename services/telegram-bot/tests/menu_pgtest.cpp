@@ -316,7 +316,7 @@ TEST_CASE("whatever a stranger writes, the bot asks who they are", "[telegram]")
         auto t = s.turn_of(stranger);
         t.update.what = happened::message;
         t.update.text = text;
-        const auto told = seen(s.ask(handler_for(t), t));
+        const auto told = seen(s.ask(handler_for(*s.with, t), t));
         CHECK_THAT(told, Contains("Let's get acquainted.") && !Contains("/courses"));
     }
 }
@@ -328,7 +328,7 @@ TEST_CASE("who sends photos or a voice message hears once what there is to do", 
         auto t = s.turn_of(anna);
         t.update.what = happened::message;
         t.update.album = "13";
-        const auto a = s.ask(handler_for(t), t);
+        const auto a = s.ask(handler_for(*s.with, t), t);
         CHECK_THAT(seen(a), Contains("I understand text only") && Contains("/courses"));
         s.finish(t, a);
     }
@@ -337,9 +337,9 @@ TEST_CASE("who sends photos or a voice message hears once what there is to do", 
     auto in_group = s.turn_of(anna);
     in_group.update.what = happened::message;
     in_group.update.is_group = true;
-    CHECK(handler_for(in_group) == nullptr);
+    CHECK(handler_for(*s.with, in_group) == nullptr);
     in_group.update.phone = "380501234567"; // for the others there
-    CHECK(handler_for(in_group) == nullptr);
+    CHECK(handler_for(*s.with, in_group) == nullptr);
 }
 
 TEST_CASE(
@@ -349,13 +349,13 @@ TEST_CASE(
     auto t = s.turn_of(4711);
     t.update.what = happened::message;
     t.update.text = "1234 5678";
-    CHECK(handler_for(t) == answer_linking);
+    CHECK(handler_for(*s.with, t) == answer_linking);
     t.update.text = "1234 567";
-    CHECK(handler_for(t) == help);
+    CHECK(handler_for(*s.with, t) == help);
     auto annas = s.turn_of(anna);
     annas.update.what = happened::message;
     annas.update.text = "12345678";
-    CHECK(handler_for(annas) == help);
+    CHECK(handler_for(*s.with, annas) == help);
 }
 
 TEST_CASE("/help names every command", "[telegram]")
@@ -397,7 +397,7 @@ TEST_CASE("/help has what is asked most, and passes a stranger's question on", "
         dialogue{"main", stranger, stranger, "ask.text", s.one("select data from telegram.dialogues")};
     const auto id = base::to_string(base::new_uuid());
     s.answers.push_back(http::response::json(201, {{"question_id", id}}));
-    const auto sent = s.ask(handler_for(t), t);
+    const auto sent = s.ask(handler_for(*s.with, t), t);
     CHECK_THAT(seen(sent), Contains("The answer will come to this chat"));
     CHECK(s.calls.back().what + s.calls.back().key == "POST /v1/chat-questions" + t.key());
     CHECK_THAT(s.calls.back().body, Contains(R"("course_id":6)") && Contains(R"("telegram_id":701)"));

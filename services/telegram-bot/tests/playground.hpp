@@ -12,6 +12,7 @@
 #include "handlers/delivery/dispatcher.hpp"
 #include "handlers/delivery/poller.hpp"
 #include "handlers/delivery/sender.hpp"
+#include "integrations/billing/register.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <catch2/catch.hpp>
@@ -50,7 +51,7 @@ inline async::task<response> miss(tools&, const turn&)
     throw base::dependency_down("somebody is away");
     co_return response();
 }
-inline turn_handler find_handler(turn& t)
+inline turn_handler find_handler(const tools&, turn& t)
 {
     if (t.update.what == happened::pressed)
         return change;
@@ -78,12 +79,13 @@ struct instance
                                                                      "https://course.example.org",
                                                                      {{"main", 0, "sandbox_bot", {}}}},
           messages(ex, with, telegram, sending(name, w)), turns(ex, with, find_handler, turning(name, w)),
-          payments(pool, catalogue, telegram), intake(ex, telegram, payments, turns),
+          payments(pool, with, telegram), intake(ex, telegram, payments, turns),
           polls(ex, pool, telegram, intake,
               w.polls ? std::vector<std::string>{"main"} : std::vector<std::string>{}, polling(name, w)),
           handles(w.handles)
     {
         with.keys = &keys();
+        add_billing_hooks(with.hooks);
     }
 
     static const base::keyring& keys()

@@ -7,6 +7,7 @@
 #include "handlers/routes.hpp"
 #include "handlers/students/checks.hpp"
 #include "handlers/students/screens.hpp"
+#include "integrations/billing/register.hpp"
 #include "storage/messages.hpp"
 #include "storage/students.hpp"
 
@@ -14,6 +15,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/sync_completed.hpp"
 #include "coursegate/http/server.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
 
@@ -57,6 +59,8 @@ public:
             gateway_settings{"http://127.0.0.1:" + std::to_string(server_->port()), base::secret("token")});
         with = std::make_unique<tools>(tools{*pool_, *gateway_, texts_, "https://site.example", {}, true});
         with->keys = &keys_;
+        if (slices::is_enabled("billing"))
+            add_billing_hooks(with->hooks);
         main.name = "main";
         main.username = "school_bot";
         subscribe_checks(subs_, *with);
@@ -173,7 +177,7 @@ public:
         t.update.what = happened::pressed;
         t.update.data = data;
         t.update.message_id = 42;
-        return ask(handler_for(t), t);
+        return ask(handler_for(*with, t), t);
     }
     response press(const std::string& data) { return press(data, turn_of(anna)); }
 

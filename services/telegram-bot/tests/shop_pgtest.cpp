@@ -2,6 +2,7 @@
 #include "school.hpp"
 
 #include "handlers/notices/linked.hpp"
+#include "integrations/billing/handlers/screens.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;

@@ -152,7 +152,7 @@ public:
         auto there = co_await pool.transact(read);
         const auto speaks = there.first ? there.first->speaks : texts::listener{"en", "UTC"};
         turn t{bots.front(), std::move(u), there.first, there.second, texts::voice(catalogue, speaks), {}};
-        const auto handle = handler_for(t);
+        const auto handle = handler_for(*with, t);
         REQUIRE(handle != nullptr);
         auto out = co_await handle(*with, t);
         for (const auto& s : out.replies)

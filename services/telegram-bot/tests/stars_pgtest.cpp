@@ -1,5 +1,7 @@
-#include "handlers/stars/invoices.hpp"
+#include "integrations/billing/handlers/invoices.hpp"
 #include "playground.hpp"
+
+#include "coursegate/slices/modules.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;
@@ -131,4 +133,36 @@ TEST_CASE("what was paid while nobody listened is found in Telegram's list, and 
         }
         CHECK(t.control("GET", "telegram/bots")["bots"][0]["stars"] == 0);
     });
+}
+
+TEST_CASE(
+    "an instance without billing refuses checkouts, and still records a payment and its refund", "[modules]")
+{
+    till t;
+    auto& bot = t.add();
+    bot.with.hooks = {};
+    t.play([&]() -> async::task<void> {
+        const auto link = co_await t.invoice(bot, order);
+        const auto refused = co_await t.pay(ann, link);
+        CHECK(refused == "There is nothing to buy here. Nothing was paid.");
+    });
+
+    // Another instance has accepted a checkout, and this one gets the updates that follow.
+    const slices::scoped_modules core_only({});
+    db::session session(t.settings_as("telegram-bot"));
+    received r;
+    r.what.chat_id = r.what.from.id = ann;
+    r.what.payment.payload = order;
+    r.what.payment.charge_id = "charge";
+    r.what.payment.amount = 250;
+    r.what.id = 1;
+    for (const auto what : {happened::paid, happened::paid, happened::refunded}) {
+        r.what.what = what;
+        ++r.what.id;
+        session.transact([&](db::transaction& tx) {
+            store_updates(tx, "main", update_intake::worth_storing("main", {r}), "");
+        });
+    }
+    CHECK(t.number("select sum(stars) from telegram.v_star_payments where returned_at is not null") == 250);
+    CHECK(t.number("select count(*) from telegram.outbox where routing_key = 'stars_paid.v1'") == 1);
 }

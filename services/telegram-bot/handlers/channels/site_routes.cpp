@@ -61,14 +61,14 @@ std::vector<base::uuid> checked_show_ids(const std::vector<std::string>& texts)
 
 // ---- Pages ----
 
-nlohmann::json channel_data(db::transaction& tx, const channel_view& c)
+nlohmann::json channel_data(db::transaction& tx, const channel_context& d, const channel_view& c)
 {
     auto out = site::json_of(c);
     out.update({{"path", channel_path(c.channel_id)}, {"is", {{c.kind, true}, {c.bot_is, true}}},
         {"has_course", c.course_id.has_value()}, {"has_buyers", c.buyers > 0}});
     for (const auto& name : c.missing_rights)
         if (c.bot_is == "administrator" &&
-            (name == "post" || !c.username)) // a public channel only takes posts
+            (name == "post" ? d.with.hooks.sends_posts : !c.username)) // a public channel only takes posts
             out["lacks"][name] = true;
     if (c.course_id)
         out["course_title"] =
@@ -79,7 +79,10 @@ nlohmann::json channel_data(db::transaction& tx, const channel_view& c)
 http::response show_channel_page(const channel_context& d, std::string_view page, nlohmann::json data,
     const site::visitor& who, int status = 200)
 {
-    data["wide"] = true;
+    const auto& hooks = d.with.hooks;
+    data.update(
+        {{"wide", true}, {"can_sell", !hooks.products_path.empty()}, {"sends_posts", hooks.sends_posts},
+            {"products_path", hooks.products_path}, {"new_product_path", hooks.new_product_path}});
     return site::answer_of(d.pages.draw(page, data, reader_of(who)), status);
 }
 
@@ -96,7 +99,7 @@ async::task<http::response> channel_list_page(
             data["next"] = std::to_string(skipped + channels_on_a_page);
         data["has_channels"] = !all.empty();
         for (const auto& c : all)
-            data["channels"].push_back(channel_data(tx, c));
+            data["channels"].push_back(channel_data(tx, d, c));
         for (const auto& b : d.with.bots)
             if (!b.username.empty() && !courses_for_bot(tx, who, b).empty())
                 data["bots"].push_back(
@@ -116,7 +119,7 @@ async::task<http::response> draw_channel(
     auto read = [&](db::transaction& tx) {
         const auto c = channel_to_see(tx, who, id);
         const auto b = bot_of_channel(d, c);
-        auto data = channel_data(tx, c);
+        auto data = channel_data(tx, d, c);
         data.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", d.telegram_links},
             {"may_change", !c.course_id || rights_of(who).changes(*c.course_id)},
             {"may_give", !c.username || c.with_course || !c.show_ids.empty()},
@@ -129,6 +132,7 @@ async::task<http::response> draw_channel(
         for (const auto& s : shows_for_channel(tx, c))
             data["shows"].push_back({{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
                 {"when", words.moment(s.starts_at)}, {"is_ticked", s.is_ticked}});
+        data["has_shows"] = data.contains("shows");
         data["is_in_product"] = is_channel_on_sale(tx, id);
         return data;
     };

@@ -10,6 +10,7 @@
 #include "domain/bot.hpp"
 #include "domain/message.hpp"
 #include "domain/update.hpp"
+#include "handlers/conversation/hooks.hpp"
 #include "storage/dialogues.hpp"
 #include "storage/students.hpp"
 
@@ -31,7 +32,6 @@ class shared_look;
 namespace coursegate::telegram_bot {
 
 class gateway_client;
-struct turn;
 
 // A page of another daemon that students find in the site's navigation; the Mini App has it, too.
 struct place
@@ -68,6 +68,7 @@ struct tools
 
     const base::keyring* keys = nullptr; // seal sign-in links while they wait to be sent
     bool has_mail = false;               // a mail server is set up
+    integration_hooks hooks{};
 };
 
 struct turn
@@ -106,9 +107,5 @@ struct response
         return out;
     }
 };
-
-// Throws base::dependency_down if a required dependency is unavailable. The turn is then retried, and the
-// person is told if that takes long.
-using turn_handler = async::task<response> (*)(tools&, const turn&);
 
 } // namespace coursegate::telegram_bot

@@ -255,7 +255,7 @@ async::task<finished_turn> dispatcher::run(arrived& one)
         out.writes.emplace_back([=](db::transaction& tx) { end_question(tx, name, chat); });
     if (u.what == happened::message && goes_on)
         t.question.reset();
-    const auto handle_turn = find_(t);
+    const auto handle_turn = find_(with_, t);
     if (handle_turn == nullptr)
         co_return out;
     auto done = co_await handle_turn(with_, t);
@@ -280,7 +280,7 @@ async::task<finished_turn> dispatcher::run(arrived& one)
 async::task<finished_turn> dispatcher::run_in_silence(const bot& b, const update& u, finished_turn out)
 {
     turn t{b, u, {}, {}, voice_for(u, {}), {}};
-    if (const auto handle_turn = find_(t)) {
+    if (const auto handle_turn = find_(with_, t)) {
         auto done = co_await handle_turn(with_, t);
         for (auto& write : done.writes)
             out.writes.push_back(std::move(write));

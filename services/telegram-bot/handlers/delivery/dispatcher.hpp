@@ -46,7 +46,7 @@ struct dispatcher_settings
 class dispatcher final : public async::component
 {
 public:
-    using finder = turn_handler (*)(turn&); // handler_for
+    using finder = turn_handler (*)(const tools&, turn&); // handler_for
 
     dispatcher(async::executor ex, tools& with, finder find, dispatcher_settings s);
     ~dispatcher() override;

@@ -1,6 +1,6 @@
 #include "handlers/delivery/update_intake.hpp"
 
-#include "storage/stars.hpp"
+#include "storage/star_payments.hpp"
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"

@@ -1,11 +1,8 @@
 #include "handlers/delivery/upkeep.hpp"
 
 #include "storage/bots.hpp"
-#include "storage/channel_posts.hpp"
 #include "storage/channels.hpp"
 #include "storage/checks.hpp"
-#include "storage/gift_calls.hpp"
-#include "storage/gift_lists.hpp"
 #include "storage/member_steps.hpp"
 #include "storage/outgoing.hpp"
 #include "storage/people.hpp"
@@ -29,9 +26,6 @@ async::task<void> put_away(tools& with)
         forget_strangers(tx);
         forget_unused_channels(tx);
         forget_members(tx);
-        stop_awaiting_gifts(tx);
-        forget_old_gift_lists(tx);
-        forget_old_posts(tx);
     };
     co_await with.db.transact(people);
 }

@@ -6,6 +6,8 @@
 #include "storage/messages.hpp"
 #include "storage/wanted_notices.hpp"
 
+#include "coursegate/slices/page_roles.hpp"
+
 #include <algorithm>
 #include <array>
 #include <string>
@@ -54,16 +56,19 @@ events::notice_wanted notice_of(
         n.heading = say("Your request to join “{channel}” is waiting");
         n.text =
             who ? say("Your account has no access to it. I will let you in as soon as you have access.")
-                : say("I don't know this Telegram account yet. If you have access already, link your purchase, and I will let you in at once.");
+                : say("I don't know this Telegram account yet. If you have access already, link your account, and I will let you in at once.");
     }
+    const auto shop = slices::page_with(slices::page_role::shop).path;
     if (s.step == "tell_loss" && (news.loss.empty() || news.loss == "unlinked"))
         n.leads_to("/channels", say("My channels"));
-    else if (news.show_id)
-        n.leads_to("/events/" + base::to_string(*news.show_id), say("To the event"));
+    else if (news.show_path)
+        n.leads_to(*news.show_path, say("To the event"));
+    else if (shop.empty())
+        n.leads_to("/help", say("Write to a person"));
     else if (news.product_id)
-        n.leads_to("/shop/" + base::to_string(*news.product_id), say("Buy access"));
+        n.leads_to(shop + "/" + base::to_string(*news.product_id), say("Buy access"));
     else
-        n.leads_to("/shop?course=" + std::to_string(news.course_id), say("See what is on sale"));
+        n.leads_to(shop + "?course=" + std::to_string(news.course_id), say("See what is on sale"));
     return n;
 }
 
@@ -96,7 +101,7 @@ void tell_member(db::transaction& tx, const tools& with, const member_step& s)
     // A link, because it starts the bot: after a request alone, a bot may write for five minutes only.
     const auto& b = *std::ranges::find(with.bots, s.bot, &bot::name);
     const auto linking =
-        link_to(voice.text(texts::say("Link my purchase")), "https://t.me/" + b.username + "?start=link");
+        link_to(voice.text(texts::say("Link my account")), "https://t.me/" + b.username + "?start=link");
     if (!who)
         m.what.rows.insert(m.what.rows.begin(), std::vector<button>{linking});
     telegram_bot::say(tx, {m});

@@ -6,8 +6,8 @@
 #include "handlers/notices/tell_closings.hpp"
 #include "handlers/notices/tell_student.hpp"
 #include "handlers/notices/wanted.hpp"
+#include "storage/lesson_access.hpp"
 #include "storage/notices.hpp"
-#include "storage/shop.hpp"
 
 #include "coursegate/async/loop.hpp"
 #include "coursegate/events/grant_issued.hpp"

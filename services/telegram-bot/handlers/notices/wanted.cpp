@@ -78,16 +78,6 @@ std::string paid_order_in(std::string_view fact)
     return std::string(fact.substr(before.size(), fact.size() - before.size() - after.size()));
 }
 
-// The post's id, if the fact is publisher's "post_waits/<id>/…".
-std::optional<base::uuid> waiting_post_in(std::string_view fact)
-{
-    constexpr std::string_view before = "post_waits/";
-    if (!fact.starts_with(before))
-        return std::nullopt;
-    const auto id = base::parse_uuid(fact.substr(before.size(), 36));
-    return id ? std::optional(*id) : std::nullopt;
-}
-
 // Puts the words of a question or an answer below the notice's heading, with a button to write back in the chat.
 void quote_message(
     const texts::voice& voice, const question_message& m, message& by_telegram, letter_text& by_mail)
@@ -124,10 +114,8 @@ void tell(db::transaction& tx, const tools& with, const listener& who, const wan
         quote_message(voice, *m, by_telegram, by_mail);
         by_telegram.is_silent = is_quiet;
     }
-    if (const auto post_id = waiting_post_in(n.what.fact))
-        by_telegram.rows.insert(by_telegram.rows.begin(),
-            std::vector<button>{
-                press(voice.text(texts::say("Show it here")), "staff_post_" + in_button(*post_id))});
+    for (const auto add_buttons : with.hooks.on_notification)
+        add_buttons(voice, n.what.fact, by_telegram);
     if (admitted.token)
         offer_refusal(with, voice, *admitted.token, by_telegram, by_mail);
     new_notice notice;

@@ -31,13 +31,7 @@ async::task<response> show_trouble_anew(tools& with, const turn& t, const callba
     co_return out;
 }
 
-struct menu_screen
-{
-    std::string_view word; // after "staff_"
-    staff_screen show;
-    right needs;
-};
-constexpr std::array<menu_screen, 19> screens{{
+constexpr std::array<menu_screen, 14> screens{{
     {"today", show_today, right::member},
     {"never", leave_question, right::member},
     {"trouble", show_trouble, right::students},
@@ -52,17 +46,15 @@ constexpr std::array<menu_screen, 19> screens{{
     {"close", ask_why_close, right::students},
     {"neutral", leave_neutral, right::students},
     {"order", show_request, right::students},
-    {"posts", show_waiting_posts, right::sales},
-    {"post", show_post, right::sales},
-    {"postyes", decide_on_post, right::sales},
-    {"postno", offer_cancelling_post, right::sales},
-    {"postend", decide_on_post, right::sales},
 }};
 
-// A button of a removed screen leads to the first screen.
-const menu_screen& screen_named(std::string_view word)
+// A button of a removed screen or of a disabled module leads to the first screen.
+const menu_screen& screen_named(const tools& with, std::string_view word)
 {
     for (const auto& screen : screens)
+        if (screen.word == word)
+            return screen;
+    for (const auto& screen : with.hooks.staff_screens)
         if (screen.word == word)
             return screen;
     return screens.front();
@@ -94,7 +86,7 @@ message message_of_today(const tools& with, const texts::voice& v, const told_to
 async::task<response> staff_menu(tools& with, const turn& t)
 {
     const callback_words pressed(t.update.what == happened::pressed ? t.update.data : back_to_admin);
-    const auto screen = screen_named(pressed.word(1));
+    const auto screen = screen_named(with, pressed.word(1));
     if (auto no = not_for_staff(with, t, screen.needs))
         co_return response::in_place(t, std::move(*no));
     co_return co_await screen.show(with, t, pressed);
@@ -106,7 +98,7 @@ async::task<response> answer_staff(tools& with, const turn& t)
     const bool is_reason = t.question->step == "staff.reason";
     const auto asked_by =
         is_reason ? nlohmann::json::parse(t.question->data).at("do").get<std::string>() : "find";
-    if (auto no = not_for_staff(with, t, screen_named(asked_by).needs)) {
+    if (auto no = not_for_staff(with, t, screen_named(with, asked_by).needs)) {
         response out(std::move(*no));
         if (t.known && !t.known->is_locked)
             end_question(out, t);
@@ -128,10 +120,8 @@ async::task<response> show_today(tools& with, const turn& t, const callback_word
         m = message_of_today(with, v, *today);
     else // the buttons below may still work
         m.html = "<b>" + v.text(say("Today")) + "</b>";
-    const auto posts = co_await posts_waiting_for(with, t);
-    if (!posts.empty())
-        m.rows.push_back({press(
-            "📰 " + v.text(say("Waiting posts")) + " · " + v.number(std::ssize(posts)), "staff_posts")});
+    for (const auto add_buttons : with.hooks.on_staff_menu)
+        co_await add_buttons(with, t, m);
     if (rights.is_staff())
         m.rows.push_back({press("👤 " + v.text(say("Find a student")), "staff_find"),
             press("⚠️ " + v.text(say("Trouble")), "staff_trouble")});

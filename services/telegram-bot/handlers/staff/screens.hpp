@@ -6,7 +6,6 @@
 #include "handlers/conversation/questions.hpp"
 #include "handlers/conversation/turn.hpp"
 #include "handlers/conversation/wording.hpp"
-#include "storage/waiting_posts.hpp"
 
 #include "coursegate/site/staff.hpp"
 
@@ -17,8 +16,6 @@
 #include <vector>
 
 namespace coursegate::telegram_bot {
-
-using staff_screen = async::task<response> (*)(tools&, const turn&, const callback_words&);
 
 // menu.cpp: which button leads to which screen; the first is today
 async::task<response> staff_menu(tools& with, const turn& t);   // /admin, buttons "staff_…"
@@ -47,13 +44,6 @@ async::task<response> show_request(tools& with, const turn& t, const callback_wo
 // answers.cpp: the answer to a student's question
 async::task<response> begin_answer(tools& with, const turn& t); // button "reply_<question>"
 async::task<response> send_answer(tools& with, const turn& t);  // questions "reply.…"
-
-// posts.cpp: posts that wait for approval
-async::task<std::vector<waiting_post>> posts_waiting_for(tools& with, const turn& t);
-async::task<response> show_waiting_posts(tools& with, const turn& t, const callback_words& pressed);
-async::task<response> show_post(tools& with, const turn& t, const callback_words& pressed);
-async::task<response> offer_cancelling_post(tools& with, const turn& t, const callback_words& pressed);
-async::task<response> decide_on_post(tools& with, const turn& t, const callback_words& pressed);
 
 // --- Pieces ---
 

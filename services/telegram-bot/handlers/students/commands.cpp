@@ -6,9 +6,9 @@ namespace coursegate::telegram_bot {
 
 using texts::say;
 
-const std::vector<command>& student_commands()
+std::vector<command> student_commands(const integration_hooks& hooks)
 {
-    static const std::vector<command> all{
+    std::vector<command> all{
         {"courses", say("Courses, modules and lessons")},
         {"next", say("What to do next")},
         {"my", say("Videos that are open")},
@@ -18,10 +18,11 @@ const std::vector<command>& student_commands()
         {"notify", say("When and where to write to me")},
         {"lang", say("Language")},
         {"stop", say("No more notices here")},
-        {"paysupport", say("Help with a payment")},
-        {"help", say("Help, and a question to a person")},
-        {"start", say("Start over")},
     };
+    for (const auto& added : hooks.commands)
+        all.push_back({added.name, added.about});
+    all.push_back({"help", say("Help, and a question to a person")});
+    all.push_back({"start", say("Start over")});
     return all;
 }
 

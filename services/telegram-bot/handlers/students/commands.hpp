@@ -1,6 +1,8 @@
 // The commands that students find under Telegram's "/" and in /help. Staff learn of /admin from /help alone.
 #pragma once
 
+#include "handlers/conversation/hooks.hpp"
+
 #include <string_view>
 #include <vector>
 
@@ -12,6 +14,6 @@ struct command
     std::string_view about; // a text of the catalogue: Telegram takes 256 characters
 };
 
-const std::vector<command>& student_commands();
+std::vector<command> student_commands(const integration_hooks& hooks);
 
 } // namespace coursegate::telegram_bot

@@ -159,7 +159,8 @@ async::task<response> show_lesson(tools& with, const turn& t)
         co_return response::in_place(t, course_gone(t));
     if (const auto card = card_of(t.voice, s.view, *c, pressed.number(2))) {
         auto out = card_message(with, t, s, *card);
-        co_await offer_for_stars(with, t, *card, out);
+        for (const auto add_buttons : with.hooks.on_lesson_card)
+            co_await add_buttons(with, t, *card, out);
         co_return response::in_place(t, std::move(out));
     }
     co_return response::in_place(
@@ -187,7 +188,8 @@ async::task<response> show_lesson_anywhere(tools& with, const turn& t, std::int6
     message out;
     if (found.size() == 1) {
         out = card_message(with, t, s, found.front());
-        co_await offer_for_stars(with, t, found.front(), out);
+        for (const auto add_buttons : with.hooks.on_lesson_card)
+            co_await add_buttons(with, t, found.front(), out);
         co_return response(std::move(out));
     }
     out.html =

@@ -30,9 +30,6 @@ std::string no_stepik(const turn& t);
 std::string what_to_do(const lesson_card& c);
 message card_message(const tools& with, const turn& t, const visible_courses& s, const lesson_card& c);
 
-// buying.cpp: the button "Buy for 250 ⭐" below the card of a lesson that a purchase opens.
-async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card& c, message& card);
-
 // For a deep link that has only a lesson's id: shows the lesson's card, or a choice of the courses that have
 // it.
 async::task<response> show_lesson_anywhere(tools& with, const turn& t, std::int64_t lesson_id);

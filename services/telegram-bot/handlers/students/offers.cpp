@@ -2,7 +2,9 @@
 
 #include "handlers/conversation/site_links.hpp"
 #include "handlers/conversation/wording.hpp"
-#include "storage/shop.hpp"
+#include "storage/lesson_access.hpp"
+
+#include "coursegate/slices/page_roles.hpp"
 
 #include <algorithm>
 
@@ -15,13 +17,19 @@ using texts::say;
 constexpr std::size_t most_offered_courses = 4;
 constexpr std::size_t most_offered_products = 2; // of each course
 
+struct shop_window
+{
+    std::vector<offered_product> products;
+    std::vector<free_lesson> free_lessons;
+};
+
 struct course_offer
 {
     std::int64_t course_id = 0;
     std::string title;
     std::int64_t free_id = 0; // its first free lesson; 0: none
     std::string free_title;
-    std::vector<star_product> products;
+    std::vector<offered_product> products;
 };
 
 course_offer offer_of(const visible_courses& s, const courses::student_course& c, const shop_window& window)
@@ -57,27 +65,13 @@ void add_course_offer(message& to, const tools& with, const turn& t, const cours
     }
     for (std::size_t i = 0; i < std::min(o.products.size(), most_offered_products); ++i) {
         const auto& p = o.products[i];
-        const auto stars = std::to_string(p.stars);
-        const auto price = p.stars == 0 ? t.voice.text(say("Free")) : stars + " ⭐";
-        to.html += "\n" + title(p.title) + " · " + price + said_places(t, p.places_left);
-        const auto label =
-            is_alone && o.products.size() == 1
-                ? t.voice.text(
-                      p.stars == 0 ? say("Get it for free") : say("Buy for {stars} ⭐"), {{"stars", stars}})
-                : "🛒 " + shortened(p.title, 36) + " · " + price;
-        to.rows.push_back({in_app(with, "/shop/" + base::to_string(p.product_id), label, t.update.is_group)});
+        to.html += "\n" + p.html;
+        const auto& label = is_alone && o.products.size() == 1 ? p.short_label : p.label;
+        to.rows.push_back({in_app(with, p.path, label, t.update.is_group)});
     }
 }
 
 } // namespace
-
-std::string said_places(const turn& t, std::optional<int> left)
-{
-    if (!left)
-        return {};
-    return " · " + (*left == 0 ? t.voice.text(say("Sold out"))
-                               : t.voice.plural(say("{n} place left"), say("{n} places left"), *left));
-}
 
 async::task<message> offers_in(tools& with, const turn& t, const visible_courses& s, std::int64_t only_course)
 {
@@ -85,7 +79,12 @@ async::task<message> offers_in(tools& with, const turn& t, const visible_courses
     if (s.is_own)
         co_return out;
     shop_window window;
-    const auto look = [](db::transaction& tx) { return read_shop_window(tx); };
+    const auto look = [&](db::transaction& tx) {
+        shop_window found{{}, read_free_lessons(tx)};
+        if (with.hooks.list_products != nullptr)
+            found.products = with.hooks.list_products(tx, t);
+        return found;
+    };
     if (!with.site.empty())
         window = co_await with.db.snapshot(look);
     std::vector<course_offer> all;
@@ -102,8 +101,8 @@ async::task<message> offers_in(tools& with, const turn& t, const visible_courses
         has_more = has_more || all[i].products.size() > (is_shown ? most_offered_products : 0);
     }
     if (has_more)
-        out.rows.push_back(
-            {in_app(with, "/shop", t.voice.text(say("Everything on sale")), t.update.is_group)});
+        out.rows.push_back({in_app(with, slices::page_with(slices::page_role::shop).path,
+            t.voice.text(say("Everything on sale")), t.update.is_group)});
     co_return out;
 }
 

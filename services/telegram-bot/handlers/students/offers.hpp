@@ -1,4 +1,4 @@
-// What there is for a person who has no course yet: the courses, their free lessons, and their prices in Stars.
+// What there is for a person who has no course yet: the courses, their free lessons, and what is sold of them.
 // The buttons open the Mini App, which makes the account.
 #pragma once
 
@@ -6,8 +6,6 @@
 #include "handlers/students/visible_courses.hpp"
 
 #include <cstdint>
-#include <optional>
-#include <string>
 
 namespace coursegate::telegram_bot {
 
@@ -19,8 +17,5 @@ async::task<message> offers_in(
 // Puts the buttons of offers_in above those of a menu.
 async::task<void> add_offers(
     tools& with, const turn& t, const visible_courses& s, message& menu, std::int64_t only_course = 0);
-
-// " · 3 places left", " · Sold out"; empty for an unlimited product.
-std::string said_places(const turn& t, std::optional<int> left);
 
 } // namespace coursegate::telegram_bot

@@ -33,12 +33,6 @@ async::task<response> next_lesson(tools& with, const turn& t);
 // checks.cpp: "check me now"; the message changes when the answer comes
 async::task<response> check_now(tools& with, const turn& t); // also button "check_<course>_<lesson>"
 
-// buying.cpp: an invoice in Stars
-async::task<response> buy(tools& with, const turn& t); // button "buy_<product>_<stars>"
-
-// pay_support.cpp: the person's orders and their sellers
-async::task<response> pay_support(tools& with, const turn& t);
-
 // own_settings.cpp
 async::task<response> choose_language(tools& with, const turn& t); // also button "lang_<language>"
 async::task<response> choose_notices(tools& with, const turn& t);  // also buttons "notify_…"

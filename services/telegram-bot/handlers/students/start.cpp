@@ -77,7 +77,7 @@ async::task<response> help(tools& with, const turn& t)
         out.html = html(t.voice, say("This button is from an old menu and leads nowhere any more.")) + "\n\n";
     out.html +=
         html(t.voice, say("I show where you are in your course, and write when a video opens.")) + "\n";
-    for (const auto& c : student_commands())
+    for (const auto& c : student_commands(with.hooks))
         out.html += "\n/" + std::string(c.name) + " · " + html(t.voice, c.about);
     if (t.known && t.known->is_staff())
         out.html += "\n\n/admin · " + html(t.voice, say("For authors and staff"));

@@ -157,8 +157,7 @@ create function rights_of(person uuid)
 returns table (roles text[], authors_of bigint[], entitled_by text[], is_locked boolean) language sql stable as $$
     select array_agg(role), array_agg(course_id) filter (where role = 'author'),
         array(select slice from access.v_entitlements where user_id = person
-            union select g.slice from billing.v_bought_goods b join billing.v_goods g using (item_id)
-            where b.user_id = person),
+            union select provider from telegram.v_goods_holders where user_id = person),
         count(*) > 0 and exists (select from accounts.v_locked_staff l where l.user_id = person)
     from accounts.v_roles where user_id = person $$;
 
@@ -170,7 +169,7 @@ begin
     end if;
     return not exists (select from access.v_grants where user_id = person)
         and not exists (select from access.v_entitlements where user_id = person)
-        and not exists (select from billing.v_bought_goods where user_id = person);
+        and not exists (select from accounts.v_bought_goods where user_id = person);
 end $$;
 
 -- As site::teams_named reads them. In plpgsql, so that the statement which begins every turn plans none of this.

@@ -180,7 +180,7 @@ returns table (user_id uuid, course_id bigint, last_viewed timestamptz, by_enrol
             and not exists (select from accounts.v_student_ends a
                 where a.user_id = s.user_id and a.course_id = e.course_id and a.access_until <= now())
         union all
-        select b.user_id, b.course_id, null, false from billing.v_buyers b join accounts.v_students s using (user_id)
+        select b.user_id, b.course_id, null, false from accounts.v_buyers b join accounts.v_students s using (user_id)
         where kind = 'everybody' and b.course_id = any (readers.courses) and exists (select from access.v_entitlements t
             where t.user_id = b.user_id and t.course_id = b.course_id and coalesce(t.until > now(), true))
         union all
@@ -202,7 +202,7 @@ language sql stable as $$
         case when x.user_id is not null then null
             when t.bot is not null and n.by_telegram and (k.is_enrolled or k.has_paid) then t.bot
             when has_mail and n.by_email and n.email <> '' and (not is_offer or p.wants_offers or exists (
-                select from billing.v_offer_consents o
+                select from accounts.v_offer_consents o
                 where o.user_id = r.user_id and o.given_at > coalesce(p.offers_decided_at, '-infinity'))) then ''
         end,
         (not k.is_enrolled or (n.telegram_id is null
@@ -219,7 +219,7 @@ language sql stable as $$
         and (t.bot, r.course_id) not in (select b.name, c.id from telegram.bots b, unnest(ways.courses) c (id)
             where b.courses <> '{}' and c.id <> all (b.courses))
     cross join lateral (select r.by_enrolment or exists (select from telegram.enrolment_of(r.user_id, r.course_id)) as is_enrolled,
-        exists (select from billing.v_buyers b where b.user_id = r.user_id and b.course_id = r.course_id) as has_paid) k
+        exists (select from accounts.v_buyers b where b.user_id = r.user_id and b.course_id = r.course_id) as has_paid) k
     order by r.user_id, array_position(ways.bots, t.bot) $$;
 
 -- The same for one person; always one row.

@@ -63,7 +63,7 @@ language sql stable as $$
             where e.is_teacher or not exists (select from access.v_reserved_courses r
                 where r.course_id = course and r.since <= e.joined_at)
         union all select user_id, until from access.v_entitlements
-            where course_id = course and slice <> 'monitor' and since <= now()) h
+            where course_id = course and source is distinct from 'canary' and since <= now()) h
     cross join lateral (select least(h.until,
         (select access_until from catalog.v_access_ends a where a.course_id = course)) as until) t
     where coalesce(t.until > now(), true)
@@ -82,7 +82,7 @@ returns table (channel_id uuid, show_id uuid, course_id bigint, until timestampt
 language sql stable as $$
     select g.channel_id, g.show_id, s.course_id, telegram.end_of_show_channel(s.ends_at),
         s.audience = 'course' and (not s.is_online or s.places is null)
-    from telegram.channel_shows g join tickets.v_shows s using (show_id)
+    from telegram.channel_shows g join telegram.v_shows s using (show_id)
     where s.state = 'announced' and telegram.end_of_show_channel(s.ends_at) > now()
 $$;
 
@@ -93,12 +93,12 @@ $$;
 create function channel_rights() returns table (channel_id uuid, user_id uuid, why text, source text, until timestamptz)
 language sql stable as $$
     select c.channel_id, b.user_id, 'product'::text, b.order_id::text, b.until
-    from telegram.channels c join billing.v_bought_goods b on b.item_id = c.channel_id and b.course_id = c.course_id
+    from telegram.channels c join accounts.v_bought_goods b on b.item_id = c.channel_id and b.course_id = c.course_id
     where b.since <= now() and coalesce(b.until > now(), true) and b.returned < b.quantity
     union all select c.channel_id, h.user_id, 'course', c.course_id::text, h.until
     from telegram.channels c cross join telegram.holders_of_course(c.course_id) h where c.with_course
     union all select g.channel_id, a.user_id, 'show', g.show_id::text, g.until
-    from telegram.given_shows() g join tickets.v_admitted a using (show_id) where a.why in ('ticket', 'season')
+    from telegram.given_shows() g join telegram.v_attendees a using (show_id) where a.why in ('ticket', 'season')
     union all select g.channel_id, e.user_id, 'show', g.show_id::text, g.until
     from telegram.given_shows() g cross join telegram.ever_enrolled(g.course_id) e where g.is_free_for_students
     union all select c.channel_id, r.user_id, 'staff', c.course_id::text, null
@@ -212,7 +212,7 @@ end $$;
 -- The people whose purchase of the channel has not ended.
 create function channel_buyers(c channels) returns bigint
 language sql stable security definer set search_path = telegram, pg_temp as $$
-    select count(distinct user_id) from billing.v_bought_goods
+    select count(distinct user_id) from accounts.v_bought_goods
     where item_id = c.channel_id and course_id = c.course_id and coalesce(until > now(), true)
 $$;
 
@@ -220,8 +220,8 @@ $$;
 create function is_channel_promised(c channels) returns boolean
 language sql stable security definer set search_path = telegram, pg_temp as $$
     select c.with_course or channel_buyers(c) > 0
-        or exists (select from billing.v_item_offers where item_id = c.channel_id and state = 'on_sale')
-        or exists (select from channel_shows g join tickets.v_shows s using (show_id)
+        or exists (select from catalog.v_item_offers where item_id = c.channel_id and state = 'on_sale')
+        or exists (select from channel_shows g join telegram.v_shows s using (show_id)
             where g.channel_id = c.channel_id and s.state = 'announced' and s.ends_at > now())
 $$;
 
@@ -240,7 +240,7 @@ create view v_goods_terms as
 -- A page must not promise a channel to somebody whom the bot cannot admit.
 create function is_show_channel_closed(show uuid) returns boolean
 language sql stable security definer set search_path = telegram, pg_temp as $$
-    select exists (select from tickets.v_shows
+    select exists (select from telegram.v_shows
         where show_id = show and (state = 'cancelled' or end_of_show_channel(ends_at) <= now()))
 $$;
 

@@ -74,7 +74,7 @@ create view v_channel_holders as select user_id from channel_holders;
 
 -- The product that sells the channel; one with nothing else comes first. Null: the channel is not on sale.
 create function product_of_channel(channel uuid) returns uuid language sql stable as $$
-    select product_id from billing.v_item_offers where item_id = channel and state = 'on_sale'
+    select product_id from catalog.v_item_offers where item_id = channel and state = 'on_sale'
     order by can_be_paid desc, is_alone desc, created_at desc limit 1
 $$;
 
@@ -88,12 +88,12 @@ begin
         when exists (select from accounts.v_ended_accounts where user_id = account and joined_to is null) then 'erased'
         when exists (select from accounts.v_students where user_id = account and telegram_id is distinct from m.telegram_id)
             then 'unlinked'
-        when m.why = 'show' and exists (select from tickets.v_shows
+        when m.why = 'show' and exists (select from telegram.v_shows
             where show_id::text = m.source and telegram.end_of_show_channel(ends_at) <= now()) then 'show_over'
         when m.until <= now() then 'ended'
         when m.why = 'product' then (select case when is_given then 'revoked' else 'refunded' end
-            from billing.v_goods_sales where order_id = m.source::uuid and item_id = m.channel_id and state = 'refunded')
-        when m.why = 'show' then (select 'show_cancelled' from tickets.v_shows
+            from telegram.v_goods_sales where order_id = m.source::uuid and item_id = m.channel_id and state = 'refunded')
+        when m.why = 'show' then (select 'show_cancelled' from telegram.v_shows
             where show_id = m.source::uuid and state = 'cancelled') end;
     is_sure := loss is not null;
     if loss is null and m.why = 'course' then

@@ -1,0 +1,34 @@
+// Answers a checkout of an invoice in Stars. Telegram waits only ten seconds for the answer, so checkouts
+// don't queue behind turns or messages: they have separate connections to the database and to Telegram.
+#pragma once
+
+#include "clients/telegram_client.hpp"
+#include "handlers/conversation/turn.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <string>
+
+namespace coursegate::telegram_bot {
+
+class checkout
+{
+public:
+    checkout(db::pool& db, const tools& with, telegram_client& telegram)
+        : db_(db), with_(with), telegram_(telegram)
+    {}
+
+    // Accepts the checkout only if integration_hooks::decide_checkout is set and has no objection.
+    // Otherwise refuses, with a reason in the person's language. Crash before the answer: Telegram cancels
+    // the payment, and nothing is paid.
+    async::task<void> answer(std::string bot, update u);
+
+private:
+    async::task<std::string> find_objection(update u);
+
+    db::pool& db_;
+    const tools& with_;
+    telegram_client& telegram_;
+};
+
+} // namespace coursegate::telegram_bot

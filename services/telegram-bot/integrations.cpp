@@ -1,0 +1,24 @@
+#include "integrations.hpp"
+
+#include "integrations/billing/register.hpp"
+#include "integrations/publisher/register.hpp"
+#include "integrations/rewards/register.hpp"
+
+#include "coursegate/slices/modules.hpp"
+
+namespace coursegate::telegram_bot {
+
+std::vector<std::unique_ptr<async::component>> register_integrations(
+    runtime::slice_daemon& daemon, tools& with, api_clients& clients, const config& cfg)
+{
+    std::vector<std::unique_ptr<async::component>> components;
+    if (slices::is_enabled("billing"))
+        register_billing(daemon, with, clients.payments);
+    if (slices::is_enabled("rewards"))
+        register_rewards(daemon, with, clients.payments, cfg);
+    if (slices::is_enabled("publisher"))
+        components.push_back(register_publisher(daemon, with, clients.telegram, cfg));
+    return components;
+}
+
+} // namespace coursegate::telegram_bot

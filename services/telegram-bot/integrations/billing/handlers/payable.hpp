@@ -1,0 +1,11 @@
+// Decides whether somebody may pay an invoice.
+#pragma once
+
+#include "handlers/conversation/hooks.hpp"
+
+namespace coursegate::telegram_bot {
+
+// There is no objection if this person placed the order, the order is open, and the price matches.
+checkout_decision decide_checkout(db::transaction& tx, const update& u);
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,31 @@
+#include "integrations/billing/register.hpp"
+
+#include "integrations/billing/handlers/invoices.hpp"
+#include "integrations/billing/handlers/payable.hpp"
+#include "integrations/billing/handlers/screens.hpp"
+
+namespace coursegate::telegram_bot {
+
+void add_billing_hooks(integration_hooks& to)
+{
+    to.commands.push_back({"paysupport", texts::say("Help with a payment"), pay_support});
+    to.buttons.push_back({"buy", buy});
+    to.on_lesson_card.push_back(offer_for_stars);
+    to.list_products = list_star_products;
+    to.decide_checkout = decide_checkout;
+    to.products_path = "/admin/sales/products";
+    to.new_product_path = "/admin/sales/new-product";
+}
+
+void register_billing(runtime::slice_daemon& daemon, tools& with, telegram_client& telegram)
+{
+    using namespace std::chrono_literals;
+    add_billing_hooks(with.hooks);
+    daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
+        "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, telegram});
+    daemon.subscriptions().on<events::stars_refund_wanted>(
+        "telegram-bot.stars", "telegram_bot.on_stars_refund_wanted", on_stars_refund_wanted{with, telegram});
+    daemon.every(1min, "read_star_lists", [&] { return read_star_lists(with, telegram); });
+}
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,45 @@
+// Makes the calls of the ledger of posts (storage/channel_posts.hpp, which also describes crashes).
+#pragma once
+
+#include "clients/telegram_client.hpp"
+#include "domain/bot.hpp"
+#include "integrations/publisher/storage/channel_posts.hpp"
+
+#include "coursegate/async/component.hpp"
+#include "coursegate/async/gate.hpp"
+#include "coursegate/async/loop.hpp"
+#include "coursegate/events/subscriptions.hpp"
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+class post_sender final : public async::component
+{
+public:
+    post_sender(async::executor ex, db::pool& database, telegram_client& telegram,
+        const std::vector<bot>& bots, const limits& l);
+
+    // Stores each post_wanted. After a crash the event comes again, and a stored revision changes nothing.
+    void subscribe(events::subscriptions& to);
+
+    std::string_view name() const override { return "posts"; }
+    async::task<void> start() override { return loop_.start(); }
+    async::task<void> stop() override; // lets calls that have begun end
+    async::health check() const override { return loop_.check(); }
+
+private:
+    async::task<std::chrono::microseconds> step();
+    async::task<void> make_call(post_call call, std::chrono::steady_clock::time_point claimed_at);
+
+    db::pool& database_;
+    telegram_client& telegram_;
+    std::vector<std::string> bots_;
+    limits limits_;
+    async::loop loop_;
+    async::gate calls_;
+};
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,132 @@
+#include "integrations/publisher/storage/channel_posts.hpp"
+
+#include "storage/outgoing.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/post_answered.hpp"
+#include "coursegate/outbox/outbox.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(post_call, (), (placement_id, call_number, bot, method, parameters, link))
+
+namespace {
+
+// A call in flight keeps its claim; its answer notices the newer revision.
+constexpr db::statement upsert_wanted_post{"telegram.want_post", R"(
+    insert into channel_posts as p (placement_id, channel_id, revision, attempt, body, link, not_after, is_withdrawn,
+      bot, state, reason, due_at)
+    select $1, $2, $3, $4, $5::jsonb, $6, $7, $8, coalesce(c.bot, ''),
+      case when c.bot is null then 'refused' else 'waiting' end,
+      case when c.bot is null then 'chat not found' else '' end, case when c.bot is not null then now() end
+    from (select) one left join channels c on c.channel_id = $2
+    on conflict (placement_id) do update set revision = excluded.revision, attempt = excluded.attempt,
+      body = excluded.body, link = excluded.link, not_after = excluded.not_after,
+      is_withdrawn = p.is_withdrawn or excluded.is_withdrawn, is_undeletable = false,
+      (state, due_at) = (select s, coalesce(p.due_at, case when s in ('waiting', 'sent') then now() end)
+        from (select case when p.state in ('unsure', 'refused', 'missed') and excluded.attempt > p.attempt
+          then excluded.state else p.state end) next (s))
+    where excluded.revision > p.revision)"};
+
+constexpr db::statement select_post_settled{
+    "telegram.post_is_settled", "select 1 from channel_posts where placement_id = $1 and due_at is null"};
+
+constexpr db::statement select_post_wait{"telegram.wait_for_post_calls", R"(
+    select (extract(epoch from min(free_at) - now()) * 1000000)::bigint as wait
+    from coming_post_calls($2, $3) where bot = any ($1::text[]))"};
+
+// One search and one other call for each channel.
+constexpr db::statement select_due_posts{"telegram.due_posts", R"(
+    select placement_id from (
+      select distinct on (c.channel_id, c.is_search) c.placement_id, c.free_at
+      from coming_post_calls($2, $3) c join channel_posts p using (placement_id)
+      where c.bot = $1 and c.free_at <= now()
+      order by c.channel_id, c.is_search, p.state = 'waiting', p.created_at) due
+    order by free_at limit $4)",
+    false};
+
+constexpr db::statement select_post_call{"telegram.begin_post_call", R"(
+    select $1::uuid as placement_id, $2::text as bot, method, parameters::text, call_number, link
+    from begin_post_call($1, $3 * interval '1 second') where method is not null)"};
+
+constexpr db::statement select_post_call_ended{
+    "telegram.end_post_call", "select end_post_call($1, $2, $3, $4, $5, $6 * interval '1 second')"};
+
+constexpr db::statement delete_old_posts{"telegram.forget_old_posts",
+    "delete from channel_posts where coalesce(sent_at, created_at) < now() - interval '800 days'", false};
+
+constexpr std::size_t most_post_calls = 16; // of one claim
+
+std::string body_of_post(const events::post_wanted& e)
+{
+    using nlohmann::json;
+    json out{{"text", e.text}, {"parse_mode", "HTML"}, {"link_preview_options", {{"is_disabled", true}}}};
+    if (e.is_withdrawn)
+        return out.dump();
+    if (e.preview_url)
+        out["link_preview_options"] = {
+            {"url", *e.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
+    out["reply_markup"]["inline_keyboard"][0][0] = {{"text", e.button_text}, {"url", e.button_url}};
+    return out.dump();
+}
+
+void answer_if_settled(db::transaction& tx, const base::uuid& placement_id)
+{
+    if (!tx.exec(select_post_settled, placement_id).empty())
+        outbox::add(tx, "telegram-bot", events::post_answered{placement_id});
+}
+
+} // namespace
+
+void want_post(db::transaction& tx, const events::post_wanted& e)
+{
+    const auto stored = tx.exec(upsert_wanted_post, e.placement_id, e.channel_id, e.revision, e.attempt,
+        body_of_post(e), e.button_url, e.not_after, e.is_withdrawn);
+    if (stored.affected_rows() == 0)
+        return;
+    answer_if_settled(tx, e.placement_id);
+    tx.wake_after_commit(posts_topic);
+}
+
+std::optional<std::chrono::microseconds> wait_for_post_calls(
+    db::transaction& tx, const std::vector<std::string>& bots, const limits& l)
+{
+    const auto found =
+        tx.exec(select_post_wait, bots, l.chat_per_second, static_cast<int>(l.group_per_minute));
+    const auto wait = db::get_optional<std::int64_t>(found[0], "wait");
+    return wait ? std::optional(std::chrono::microseconds(*wait)) : std::nullopt;
+}
+
+std::vector<post_call> take_post_calls(db::transaction& tx, const std::string& bot, const limits& l)
+{
+    std::vector<post_call> out;
+    const auto most = lock_room_of_bot(tx, bot, l, most_post_calls);
+    if (most == 0)
+        return out;
+    const auto due =
+        tx.exec(select_due_posts, bot, l.chat_per_second, static_cast<int>(l.group_per_minute), most);
+    for (const auto& id : db::column<base::uuid>(due, "placement_id"))
+        if (auto call = db::read_first<post_call>(tx.exec(select_post_call, id, bot, sending_claim.count())))
+            out.push_back(std::move(*call));
+        else
+            answer_if_settled(tx, id);
+    use_room_of_bot(tx, bot, l, out.size());
+    return out;
+}
+
+void end_post_call(db::transaction& tx, const post_call& call, const post_answer& answer)
+{
+    tx.exec(select_post_call_ended, call.placement_id, call.call_number, answer.result, answer.words,
+        answer.message_id, answer.pause_seconds);
+    answer_if_settled(tx, call.placement_id);
+    tx.wake_after_commit(posts_topic);
+}
+
+void forget_old_posts(db::transaction& tx)
+{
+    tx.exec(delete_old_posts);
+}
+
+} // namespace coursegate::telegram_bot

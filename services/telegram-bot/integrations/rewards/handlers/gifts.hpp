@@ -1,0 +1,45 @@
+// Buys the gifts that rewards wants, at most once each. The steps of one gift, and what a crash after each does:
+//
+//   1. The wish is stored ('waiting').     The event comes again, or look_after_gifts() finds the row.
+//   2. Transactions and price are read.    Nothing has changed; the step is repeated.
+//   3. The intent is committed ('asked').  The call expires and is unknown. It is never made.
+//   4. sendGift is called, once.           Likewise unknown: Telegram may have been paid.
+//   5. The outcome is stored.              The outbox tells rewards.
+//
+// Only the list of transactions settles an unknown call. Step 2 reads that list to its end, so a transaction that
+// is found later is newer than the intent, whatever Telegram's clock says.
+#pragma once
+
+#include "clients/telegram_client.hpp"
+#include "handlers/conversation/turn.hpp"
+
+#include "coursegate/events/gift_wanted.hpp"
+#include "coursegate/events/subscriptions.hpp"
+
+#include <cstdint>
+
+namespace coursegate::telegram_bot {
+
+struct gift_tools
+{
+    tools& with;
+    telegram_client& telegram;
+    std::int64_t stars_a_day = 0; // a bot's daily ceiling, whatever rewards wants
+};
+
+// Stores the wish, and sends the bot's oldest waiting gift.
+struct on_gift_wanted
+{
+    gift_tools giver;
+
+    async::task<events::verdict> operator()(
+        const events::gift_wanted& e, events::message_context& context) const;
+};
+
+// Expires calls, settles unknown ones, and sends what waits. Call it every few seconds.
+async::task<void> look_after_gifts(const gift_tools& giver);
+
+// Looks for the transactions of calls that were settled without one in the last day.
+async::task<void> look_for_late_gifts(const gift_tools& giver);
+
+} // namespace coursegate::telegram_bot

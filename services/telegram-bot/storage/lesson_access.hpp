@@ -1,0 +1,23 @@
+// Lessons that open without a pass: free ones, and purchased ones.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/events/grant_issued.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+struct free_lesson
+{
+    std::int64_t course_id = 0;
+    std::int64_t lesson_id = 0;
+};
+std::vector<free_lesson> read_free_lessons(db::transaction& tx);
+
+// Whether a purchase of the last moments has opened the lesson, so that billing's notice of it says enough. A
+// lesson that is passed after the purchase, or that gets its video later, is news of its own.
+bool comes_with_purchase(db::transaction& tx, const events::grant_issued& e);
+
+} // namespace coursegate::telegram_bot

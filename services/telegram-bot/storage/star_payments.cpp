@@ -1,0 +1,35 @@
+#include "storage/star_payments.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/events/stars_answered.hpp"
+#include "coursegate/events/stars_paid.hpp"
+#include "coursegate/outbox/outbox.hpp"
+
+namespace coursegate::telegram_bot {
+namespace {
+
+constexpr db::statement insert_payment{"telegram.add_star_payment", R"(
+    insert into star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)
+    values ($1, $2, $3, $4, $5, $6) on conflict do nothing)"};
+
+constexpr db::statement update_returned{"telegram.note_stars_returned", R"(
+    update star_payments set returned_at = now(), refusal = '' where charge_id = $1 and returned_at is null
+    returning payment_id)"};
+
+} // namespace
+
+void add_star_payment(db::transaction& tx, const star_payment& p)
+{
+    const auto added =
+        tx.exec(insert_payment, p.charge_id, p.bot, p.telegram_id, p.payment_id, p.stars, p.paid_at);
+    if (added.affected_rows() > 0)
+        outbox::add(tx, "telegram-bot", events::stars_paid{p.payment_id, p.charge_id, p.stars});
+}
+
+void note_returned(db::transaction& tx, const std::string& charge_id)
+{
+    for (const auto& r : tx.exec(update_returned, charge_id))
+        outbox::add(tx, "telegram-bot", events::stars_answered{db::get<base::uuid>(r, "payment_id")});
+}
+
+} // namespace coursegate::telegram_bot

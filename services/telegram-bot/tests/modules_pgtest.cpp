@@ -1,0 +1,100 @@
+// The bot without modules, and with fewer modules than its database has.
+#include "school.hpp"
+
+#include "handlers/conversation/app_pages.hpp"
+#include "handlers/notices/channel_news.hpp"
+#include "storage/member_steps.hpp"
+
+#include "coursegate/slices/extensions.hpp"
+#include "coursegate/slices/installation.hpp"
+
+using namespace coursegate;
+using namespace coursegate::telegram_bot;
+using namespace coursegate::telegram_bot::tests;
+
+namespace {
+
+// A private channel that comes with the course.
+void add_course_channel(school& s)
+{
+    s.sql(R"(
+    insert into telegram.channels (bot, chat_id, kind, title, course_id, can_invite, can_restrict, with_course)
+    values ('main', -1, 'channel', 'Club', 5, true, true, true))");
+}
+
+// Sweeps the channel, and returns the Telegram ids of its members who have a right to it.
+std::string entitled_members(school& s)
+{
+    s.sql("update telegram.channel_doors set sweep_due_at = '-infinity'");
+    db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) { sweep_channels(tx); });
+    return s.one("select string_agg(telegram_id::text, ' ') from telegram.channel_members where has_right");
+}
+
+} // namespace
+
+TEST_CASE("without modules the bot has no shop, and old buttons lead to help", "[modules]")
+{
+    const slices::scoped_modules core_only({});
+    school s;
+    CHECK_THAT(seen(s.command(help)), Contains("/courses") && !Contains("/paysupport"));
+    auto t = s.turn_of(anna);
+    t.update.what = happened::message;
+    t.update.text = "/paysupport";
+    CHECK(handler_for(*s.with, t) == help);
+    CHECK_THAT(seen(s.press("buy_" + in_button(base::new_uuid()) + "_250")), Contains("from an old menu"));
+    CHECK(s.calls.empty());
+    CHECK_THAT(seen(s.command(start, s.turn_of(stranger))), Contains("C++ from the start"));
+    CHECK_THAT(seen(s.command(start, s.turn_of(stranger), "lesson_502")), Contains("Loops"));
+
+    const auto menu = places_in_app();
+    REQUIRE(menu.size() == 1);
+    CHECK(menu.front().path == "/channels");
+}
+
+TEST_CASE("without modules a channel admits students, and offers help to strangers", "[modules]")
+{
+    const slices::scoped_modules core_only({});
+    school s;
+    s.with->bots = {s.main};
+    add_course_channel(s);
+    s.sql(R"(
+    insert into telegram.channel_members (channel_id, telegram_id, asked_at, by_our_link, due_at)
+    select channel_id, unnest(array[700, 701]), now(), true, now() from telegram.channels)");
+    CHECK(entitled_members(s) == "700");
+    db::session(s.settings_as("telegram-bot")).transact([&](db::transaction& tx) {
+        for (const auto& step : claim_member_steps(tx, {"main"}, 10))
+            if (step.step == "tell_wait")
+                tell_member(tx, *s.with, step);
+    });
+    CHECK_THAT(s.one("select body from telegram.messages where chat_id = 701"),
+        Contains("https://site.example/help") && !Contains("/shop"));
+}
+
+TEST_CASE("omitting billing from MODULES neither removes a buyer nor admits a student who has not paid",
+    "[modules]")
+{
+    school s;
+    add_course_channel(s);
+    s.sql(R"(
+    insert into accounts.users (id, email, telegram_id, telegram_proved_at)
+      values (gen_random_uuid(), 'buyer@example.org', 702, now());
+    insert into telegram.channel_members (channel_id, telegram_id)
+      select channel_id, unnest(array[700, 702]) from telegram.channels)");
+    REQUIRE(entitled_members(s) == "700");
+    s.sql(R"(
+    with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School') returning seller_id),
+      c as (insert into billing.seller_courses (seller_id, course_id, for_buyers_since)
+        select seller_id, 5, '2000-01-01' from s)
+    insert into billing.products (product_id, seller_id, title, term) select seller_id, seller_id, 'Club', 'forever' from s;
+    insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency,
+        full_price, total, expires_at, state, paid_at, begins_at)
+      select product_id, seller_id, product_id, id, '', p.title, term,
+        jsonb_build_array(jsonb_build_object('course_id', 5, 'item_id', channel_id)), 'XTR', 250, 250, now(), 'paid', now(), now()
+      from billing.products p, telegram.channels, accounts.users where telegram_id = 702)");
+    REQUIRE(entitled_members(s) == "702");
+
+    const slices::scoped_modules core_only({});
+    CHECK_THROWS_WITH(slices::remove_disabled_modules(s.owner()), Contains("billing"));
+    CHECK_THROWS_WITH(slices::join_extensions(s.owner()), Contains("billing"));
+    CHECK(entitled_members(s) == "702");
+}
