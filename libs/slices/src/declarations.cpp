@@ -86,22 +86,36 @@ void add_migrations(slice& s)
             wrong(std::string(f.path), "the service does not declare this schema");
 }
 
+// The core may still publish work for a disabled module, such as a payment. The binding "*" must not take it
+// for news: unbound, it waits in the queue `unheard` until the module is enabled.
+void unbind_work_of(const slice& disabled, std::vector<slice>& others)
+{
+    for (auto& s : others)
+        for (auto& q : s.queues)
+            for (const auto& key : disabled.works)
+                std::erase(q.bindings, key);
+}
+
 // The core and `modules`; null: every module.
 std::vector<slice> read_slices(const module_set* modules)
 {
-    std::vector<slice> out;
+    std::vector<slice> out, disabled;
     for (const auto& f : embedded_files()) {
         const auto parts = cut(f.path, "/slice.json");
         if (!parts || !f.path.starts_with(services_folder))
             continue;
         auto one = read_slice(std::string(f.path), std::string(parts->first.substr(services_folder.size())),
             f.content, modules);
-        if (one.is_module && modules != nullptr && !modules->contains(one.service))
+        if (one.is_module && modules != nullptr && !modules->contains(one.service)) {
+            disabled.push_back(std::move(one));
             continue;
+        }
         add_migrations(one);
         out.push_back(std::move(one));
     }
     join(out);
+    for (const auto& one : disabled)
+        unbind_work_of(one, out);
     return out;
 }
 
