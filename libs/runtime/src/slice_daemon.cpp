@@ -4,9 +4,13 @@
 #include "coursegate/amqp/publisher.hpp"
 #include "coursegate/async/batcher.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/outbox/relay.hpp"
+#include "coursegate/runtime/modules.hpp"
 #include "coursegate/slices/boxes.hpp"
+#include "coursegate/slices/installation.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/senders.hpp"
 
 #include <optional>
@@ -36,6 +40,32 @@ struct handled_message
     std::string queue, message_id;
 };
 
+// Ends the start if MODULES differs from the database, before the daemon has taken a message or a request. It
+// would not know what to do with those of a module that it believes to be disabled.
+class modules_check final : public async::component
+{
+public:
+    explicit modules_check(db::pool& db) : db_(db) {}
+
+    std::string_view name() const override { return "modules"; }
+    async::task<void> start() override
+    {
+        const auto installed = co_await db_.transact(slices::installed_modules);
+        if (const auto mismatch = modules_mismatch(installed); !mismatch.empty())
+            throw base::bad_configuration(
+                mismatch + ": correct MODULES, or run coursegate-ctl modules repair");
+        for (const auto& one : slices::all_modules())
+            metrics::get_gauge("coursegate_module_enabled", "1 if the daemon was started with this module",
+                {{"module", one}})
+                .set(installed.contains(one) ? 1 : 0);
+    }
+    async::task<void> stop() override { co_return; }
+    async::health check() const override { return {}; }
+
+private:
+    db::pool& db_;
+};
+
 // Loads the look-up key before any other component needs it.
 class lookup_key final : public async::component
 {
@@ -62,8 +92,8 @@ struct slice_daemon::parts
     parts(const async::executor& ex, slice_settings s)
         : configuration(with_search_path(std::move(s))), keys(configuration.secret_key),
           topology(slices::topology_of(slices::find(configuration.service))),
-          database(ex, configuration.database), lookup(database, configuration.service, keys),
-          publisher(ex, configuration.broker, topology),
+          database(ex, configuration.database), modules(database),
+          lookup(database, configuration.service, keys), publisher(ex, configuration.broker, topology),
           relay(ex, database, publisher, relay_of(configuration.instance)),
           notes(ex, most_notes,
               [this](std::vector<handled_message> all) { return write_notes(std::move(all)); })
@@ -84,6 +114,7 @@ struct slice_daemon::parts
     base::keyring keys;
     const amqp::topology topology;
     db::pool database;
+    modules_check modules;
     lookup_key lookup;
     amqp::publisher publisher;
     outbox::relay relay;
@@ -98,6 +129,10 @@ slice_daemon::slice_daemon(int argc, char** argv, const std::string& service, co
     : slice_daemon([&] {
           slice_settings out;
           configure(argc, argv, service, about, [&](environment& env) {
+              read_modules(env);
+              if (!slices::is_enabled(service))
+                  env.fault(
+                      "MODULES does not name " + service + ": coursegate-ctl modules enable " + service);
               out = read_slice_settings(env, service);
               read(env);
               // One rule for all daemons, with or without a provider: an installation is real unless a sandbox
@@ -137,7 +172,7 @@ events::subscriptions& slice_daemon::subscriptions()
 int slice_daemon::run(const components& work, const components& ways_in)
 {
     auto& p = *parts_;
-    components all{p.database, p.lookup, p.publisher, p.relay};
+    components all{p.database, p.modules, p.lookup, p.publisher, p.relay};
     all.insert(all.end(), work.begin(), work.end());
     // accounts.v_handled_messages shows monitor that no message was lost, and shows the person who redrove a
     // dead letter that it was handled. The queue's name stands for all its handlers. After a crash following
