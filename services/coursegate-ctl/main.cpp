@@ -20,6 +20,7 @@ void print_usage(std::FILE* out)
         fmt::print(out, "  {}\n      {}\n", c.usage, c.meaning);
     fmt::print(out,
         "\nSettings (environment, else {}; NAME_FILE reads a secret from a file):\n"
+        "  MODULES                   optional modules, comma separated, or all; empty: none\n"
         "  MIGRATE_DATABASE_URL      owner of the database (migrate, status, doctor, dump, load)\n"
         "  DATABASE_URL_<DAEMON>     login role of a daemon, made by migrate (DATABASE_URL_STEPIK_SYNC …)\n"
         "  AMQP_URL, AMQP_PREFIX     broker as an administrator (migrate, keep-queues, status, doctor); "

@@ -131,4 +131,45 @@ std::size_t caretaker::bring_back_unheard()
     return sent;
 }
 
+std::vector<std::string> caretaker::existing(const topology& other)
+{
+    auto& link = *impl_->link;
+    std::vector<std::string> out;
+    for (const auto& q : other.queues) {
+        const auto full = full_name(impl_->configuration.prefix, q.name);
+        // The broker logs each miss. The dead queue is declared first and deleted last, so it stands for the
+        // retry queues.
+        if (!link.ready(full) && !link.ready(dead_queue(full)))
+            continue;
+        for (auto& name : queues_of(full))
+            if (link.ready(name))
+                out.push_back(std::move(name));
+    }
+    return out;
+}
+
+void caretaker::remove(const topology& other)
+{
+    for (const auto& name : existing(other))
+        impl_->link->delete_queue(name);
+    const auto needed = exchanges_of(impl_->configuration, impl_->wanted);
+    for (const auto& name : exchanges_of(impl_->configuration, other))
+        if (std::ranges::find(needed, name) == needed.end())
+            impl_->link->delete_exchange(name);
+}
+
+void caretaker::mark_disabled(const std::string& service, bool is_disabled)
+{
+    const auto marker = disabled_marker(impl_->configuration.prefix, service);
+    if (is_disabled)
+        impl_->link->declare_exchange(marker, "direct", {});
+    else
+        impl_->link->delete_exchange(marker);
+}
+
+bool caretaker::is_marked_disabled(const std::string& service)
+{
+    return impl_->link->has_exchange(disabled_marker(impl_->configuration.prefix, service));
+}
+
 } // namespace coursegate::amqp

@@ -47,6 +47,11 @@ inline std::string copies_exchange(const std::string& prefix, const std::string&
 {
     return full_queue.substr(0, full_queue.find('.', prefix.size() + 1)) + ".copies";
 }
+// Nothing is published to this exchange. Its existence says that the service has no queues on purpose.
+inline std::string disabled_marker(const std::string& prefix, const std::string& service)
+{
+    return prefix + "." + service + ".disabled";
+}
 inline constexpr auto header_is_there = "1";
 // Each queue has two bindings, so removing one binding loses no event. The two differ only in the probe that
 // they accept. RabbitMQ returns unroutable messages, so the next probe detects a lost binding.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -36,6 +37,17 @@ std::string settings_file()
 setting_values read_settings_file()
 {
     return parse_settings(settings_file());
+}
+
+void lock_settings_file()
+{
+    if (read_settings_file().empty())
+        return; // there is nothing to lose, and containers have no such folder
+    const auto path = settings_path() + ".lock"; // the file itself is replaced whenever it is saved
+    const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+    if (file < 0 || ::flock(file, LOCK_EX | LOCK_NB) != 0)
+        throw std::runtime_error(fmt::format("{} can't be locked: {}", path,
+            errno == EWOULDBLOCK ? "another command is changing the settings" : std::strerror(errno)));
 }
 
 void change_settings_file(const setting_values& changes)

@@ -18,6 +18,9 @@ setting_values environment_settings();
 // Adds the file's settings to this process's environment. Variables that are already set win.
 void take_settings_file();
 
+// Takes a lock that lasts until this process ends. Throws runtime_error if another command has it.
+void lock_settings_file();
+
 // Changes values in the file, and saves it as save_settings_file() does.
 void change_settings_file(const setting_values& changes);
 

@@ -6,6 +6,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/slices/slices.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -266,6 +267,21 @@ nlohmann::json watched(json_api& api, const std::string& path)
     }
 }
 
+// A disabled module has no routes, so a 404 names the module that serves the path.
+nlohmann::json call_route(
+    json_api& api, const std::string& method, const std::string& target, const nlohmann::json* body)
+try {
+    return api.call(method, target, body);
+}
+catch (const call_failed& e) {
+    const auto has_path = [&](const auto& route) { return route.path == target.substr(0, target.find('?')); };
+    for (const auto& slice : slices::all())
+        if (e.status == 404 && slice.is_module && std::ranges::any_of(slice.routes, has_path))
+            throw call_failed(
+                fmt::format("{}\nThis command needs the module {}.", e.what(), slice.service), e.status);
+    throw;
+}
+
 int run(const api_command& c, runtime::environment& env, const std::vector<std::string>& words)
 {
     const auto u = read_usage(c.usage);
@@ -292,7 +308,7 @@ int run(const api_command& c, runtime::environment& env, const std::vector<std::
     const bool is_dry = args.has("--dry-run") || (is_final && !args.has("--yes"));
     if (changes)
         request.body["dry_run"] = is_dry;
-    auto answer = api.call(request.method, request.target, changes ? &request.body : nullptr);
+    auto answer = call_route(api, request.method, request.target, changes ? &request.body : nullptr);
     if (answer.contains("watch"))
         answer = watched(api, answer["watch"].get<std::string>());
     if (const auto id = answer.value("request_id", nlohmann::json()); id.is_string() && is_under_way(answer))

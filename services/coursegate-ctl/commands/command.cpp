@@ -69,14 +69,18 @@ bool arguments::has(const std::string& flag) const
 
 namespace {
 
-const std::vector<command>& own_commands()
+// Commands that set up, change or move an installation.
+std::vector<command> installation_commands()
 {
-    static const std::vector<command> table{
+    return {
         {"setup",
             "setup [--site URL] [--admin EMAIL] [--course ID] [--database URL] [--broker URL] [--set NAME=VALUE]… "
-            "[--yes]",
+            "[--modules LIST] [--yes]",
             "from installed programs to a site with an administrator; asks where it is not told; safe to repeat",
             run_setup},
+        {"modules", "modules [enable NAME… | disable NAME… | repair]",
+            "list or change the optional modules; repair enables what MODULES or the database has; safe to repeat",
+            run_modules},
         {"upgrade", "upgrade [--check]",
             "take database, broker and daemons to the version that is installed; --check only says what that means",
             run_upgrade},
@@ -86,6 +90,9 @@ const std::vector<command>& own_commands()
         {"divide", "divide DAEMON FILE",
             "write a daemon's part of the settings file to FILE; systemd does it before each start",
             run_divide},
+        {"should-start", "should-start DAEMON",
+            "exit 1 for a module that the settings file omits; systemd asks before each start",
+            run_should_start},
         {"run", "run DAEMON", "start a daemon by hand, with its own part of the settings", run_run},
         {"migrate", "migrate [--dry-run] [--json]",
             "bring database, roles and broker topology up to date; safe to repeat", run_migrate},
@@ -110,6 +117,13 @@ const std::vector<command>& own_commands()
             "put back exchanges, queues and bindings that get lost, for as long as it runs", run_keep_queues},
         {"definitions", "definitions",
             "print the broker's definitions file: one user per daemon, least rights", run_definitions},
+    };
+}
+
+// Commands for a running system.
+std::vector<command> everyday_commands()
+{
+    return {
         {"status", "status [--json]",
             "grants, queues, dead letters, outboxes, course and provider health; exit 3 when something is "
             "wrong",
@@ -146,7 +160,6 @@ const std::vector<command>& own_commands()
         {"demo", "demo [--students N] [--passes N] [--no-modules | --only-modules]",
             "fill a fresh system with the sandbox's sample course and let students pass lessons", run_demo},
     };
-    return table;
 }
 
 } // namespace
@@ -154,9 +167,9 @@ const std::vector<command>& own_commands()
 const std::vector<command>& all_commands()
 {
     static const std::vector<command> all = [] {
-        auto out = own_commands();
-        const auto calls = api_commands();
-        out.insert(out.end(), calls.begin(), calls.end());
+        auto out = installation_commands();
+        for (const auto& more : {everyday_commands(), api_commands()})
+            out.insert(out.end(), more.begin(), more.end());
         return out;
     }();
     return all;

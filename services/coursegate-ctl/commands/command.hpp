@@ -58,9 +58,11 @@ const std::vector<command>& all_commands();
 const command* take_command(std::vector<std::string>& words);
 
 int run_setup(runtime::environment& env, const std::vector<std::string>& words);
+int run_modules(runtime::environment& env, const std::vector<std::string>& words);
 int run_upgrade(runtime::environment& env, const std::vector<std::string>& words);
 int run_settings(runtime::environment& env, const std::vector<std::string>& words);
 int run_divide(runtime::environment& env, const std::vector<std::string>& words);
+int run_should_start(runtime::environment& env, const std::vector<std::string>& words);
 int run_run(runtime::environment& env, const std::vector<std::string>& words);
 int run_migrate(runtime::environment& env, const std::vector<std::string>& words);
 int run_dump(runtime::environment& env, const std::vector<std::string>& words);

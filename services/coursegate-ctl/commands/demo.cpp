@@ -10,6 +10,8 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/runtime/modules.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -213,6 +215,14 @@ void announce_show(json_api& gateway)
     fmt::print("a show this evening has three places left: {}\n", show["path"].get<std::string>());
 }
 
+void fill_modules(json_api& sandbox, json_api& gateway, std::size_t lessons)
+{
+    if (slices::is_enabled("rewards"))
+        graduate_one(sandbox, gateway, lessons);
+    if (slices::is_enabled("box-office"))
+        announce_show(gateway);
+}
+
 } // namespace
 
 std::vector<std::int64_t> new_student_ids(base::time_point now, std::int64_t count)
@@ -229,6 +239,7 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
     const auto gateway_url = env.url("GATEWAY_URL", "the gateway's API");
     const auto token = env.secret("GATEWAY_TOKEN", "a token of the gateway's API");
     const auto sandbox_url = env.url("SANDBOX_URL", "the sandbox");
+    runtime::read_modules(env);
     env.finish();
     const auto student_count = args.number("--students", 5, 1);
     const auto passes = args.number("--passes", 10, 1);
@@ -237,12 +248,8 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
 
     names known;
     const auto lessons = wait_for_structure(gateway, known);
-    const auto fill_modules = [&] {
-        graduate_one(sandbox, gateway, lessons.size());
-        announce_show(gateway);
-    };
     if (args.has("--only-modules")) {
-        fill_modules();
+        fill_modules(sandbox, gateway, lessons.size());
         return 0;
     }
     fmt::print("course {}: {} lessons, {} of them with tasks\n", sample_course, known.lessons.size(),
@@ -309,7 +316,8 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
         return 1;
     }
     if (!args.has("--no-modules"))
-        fill_modules(); // last, so that no grant waits for the graduate's videos
+        fill_modules(
+            sandbox, gateway, lessons.size()); // last, so that no grant waits for the graduate's videos
     fmt::print("\n{} lessons passed, {} videos opened\n", expected, confirmed.load());
     return 0;
 }

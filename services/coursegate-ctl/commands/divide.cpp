@@ -9,6 +9,8 @@
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
 
+#include "coursegate/slices/modules.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,7 +28,7 @@ setting_values settings_for(const std::string& daemon, setting_values all)
 {
     std::vector<std::string> asked;
     if (daemon == queue_keeper) {
-        asked = {"AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE"};
+        asked = {"AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE", "MODULES"};
         for (const std::string ending : {"", "_FILE"}) // its own login is the administrator's
             all["AMQP_URL_" + suffix_of(daemon) + ending] = all["AMQP_URL" + ending];
     }
@@ -50,7 +52,7 @@ setting_values settings_for(const std::string& daemon, setting_values all)
 int run_divide(runtime::environment&, const std::vector<std::string>& words)
 {
     const arguments args{words, {}, {}};
-    auto daemons = daemon_names();
+    auto daemons = all_daemon_names();
     // The origin and the edge of live streams answer --help as daemons do.
     daemons.insert(daemons.end(), {queue_keeper, "origin", "edge"});
     if (args.positional().size() != 2 ||
@@ -64,6 +66,23 @@ int run_divide(runtime::environment&, const std::vector<std::string>& words)
             "{} has no settings, or only root may read it: coursegate-ctl setup writes it", settings_path()));
     save_part(args.positional()[1], settings_for(args.positional()[0], std::move(all)));
     return 0;
+}
+
+int run_should_start(runtime::environment&, const std::vector<std::string>& words)
+{
+    if (words.size() != 1)
+        throw usage_error("say which daemon");
+    const auto& daemon = words.front();
+    try {
+        use_modules(read_settings_file());
+    }
+    catch (const base::bad_configuration&) {
+        return 0; // the daemon reports it, and systemd retries until MODULES is corrected
+    }
+    if (!slices::all_modules().contains(daemon) || slices::is_enabled(daemon))
+        return 0;
+    fmt::print("{0} is disabled: coursegate-ctl modules enable {0}\n", daemon);
+    return 1;
 }
 
 } // namespace coursegate::ctl

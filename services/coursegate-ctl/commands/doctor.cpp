@@ -2,6 +2,8 @@
 // runbook. It changes nothing.
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
+#include "commands/module_queues.hpp"
+#include "commands/modules.hpp"
 #include "commands/unheard.hpp"
 
 #include "clients/gateway.hpp"
@@ -83,6 +85,7 @@ struct examination
 
 void look_at_settings(examination& x)
 {
+    use_modules(x.all);
     auto all = read_settings_file();
     if (all.empty())
         return; // containers get their settings from the environment, and compose.yaml checks them
@@ -121,6 +124,8 @@ void look_at_broker_guest(examination& x)
 
 void look_at_database(examination& x, db::session& owner)
 {
+    if (const auto error = use_installed_modules(owner); !error.empty())
+        x.wrong(error, "coursegate-ctl modules repair", "modulesdiffer");
     const auto migrations = db::compare_migrations(owner, slices::migrations());
     if (!migrations.conflicts.empty()) {
         x.wrong("another version has migrated it: " + migrations.conflicts.front(), "install that version",
@@ -157,6 +162,10 @@ void look_at_broker(examination& x, const amqp::settings& broker)
     amqp::inspector look{broker};
     for (const auto& name : amqp::caretaker(broker, topology).missing())
         x.wrong(name + " is missing", "coursegate-ctl migrate", "unheardevents");
+    if (const auto leftover = leftover_queues(broker); x.is_database_there && !leftover.empty())
+        x.wrong(fmt::format(
+                    "{} queues of disabled modules are left, such as {}", leftover.size(), leftover.back()),
+            "coursegate-ctl migrate", "modulesdiffer");
     for (const auto& daemon : daemon_names())
         if (const auto name = "AMQP_URL_" + suffix_of(daemon); !x.all[name].empty())
             if (const auto fault = fault_of_broker(x.all, name, daemon); !fault.empty())
@@ -209,6 +218,12 @@ std::vector<std::string> losing_queues(const std::string& metrics)
     return out;
 }
 
+bool has_other_modules(const std::string& metrics)
+{
+    return std::ranges::any_of(values_of(metrics, "coursegate_module_enabled", "module"),
+        [](const auto& sample) { return slices::is_enabled(sample.first) != (sample.second == "1"); });
+}
+
 // Adds the daemon to `waiting` if it only waits for the database or the broker.
 void look_at_daemon(examination& x, const std::string& daemon, std::vector<std::string>& waiting)
 {
@@ -221,6 +236,8 @@ void look_at_daemon(examination& x, const std::string& daemon, std::vector<std::
         const auto told = admin.text("/metrics"); // the metrics name causes; /ready names only effects
         if (const auto version = version_in(told); !version.empty() && version != COURSEGATE_VERSION)
             x.wrong(daemon + " runs in another version", "systemctl restart " + unit, "versionsdiffer");
+        if (has_other_modules(told))
+            x.wrong(daemon + " was started with other modules", "systemctl restart " + unit, "modulesdiffer");
         if (told.find("coursegate_amqp_blocked{role=\"publisher\"} 1") != told.npos)
             x.wrong("RabbitMQ takes no messages of " + daemon, "rabbitmq-diagnostics alarms", "brokerblocks");
         for (const auto& queue : losing_queues(told))

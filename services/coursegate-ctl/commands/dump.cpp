@@ -4,6 +4,7 @@
 #include "clients/progress.hpp"
 #include "storage/dump.hpp"
 
+#include "coursegate/runtime/modules.hpp"
 #include "coursegate/runtime/settings.hpp"
 
 #include <fmt/format.h>
@@ -60,6 +61,7 @@ int run_load(runtime::environment& env, const std::vector<std::string>& words)
     const auto key = env.secret("SECRET_KEY", "what opens the dump's secrets");
     runtime::read_broker(
         env, "coursegate-ctl"); // for `migrate`: report missing settings before anything happens
+    runtime::read_modules(env);
     env.finish();
     load_order order;
     order.replaces = args.has("--replace");

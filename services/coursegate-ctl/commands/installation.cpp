@@ -5,12 +5,15 @@
 #include "clients/urls.hpp"
 #include "commands/command.hpp"
 #include "commands/definitions.hpp"
+#include "commands/migrate.hpp"
 #include "domain/new_settings.hpp"
 
 #include "coursegate/amqp/inspect.hpp"
 #include "coursegate/base/error.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/runtime/modules.hpp"
 #include "coursegate/runtime/settings.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <fmt/format.h>
@@ -30,6 +33,15 @@ const std::vector<described_setting> operators_settings{
     {{"AMQP_URL"}, "coursegate-ctl", "RabbitMQ as an administrator"},
     {{"GATEWAY_URL", "GATEWAY_TOKEN"}, "coursegate-ctl",
         "web-gateway's API, and a token for it (ADMIN_API_TOKEN is one)"}};
+
+// A command needs each list several times, and each time would start the daemon.
+const std::vector<asked_setting>& cached_settings_of(const std::string& daemon)
+{
+    static std::map<std::string, std::vector<asked_setting>> lists;
+    if (!lists.contains(daemon))
+        lists.emplace(daemon, settings_of(daemon));
+    return lists.at(daemon);
+}
 
 std::string sql_literal(std::string_view text)
 {
@@ -86,10 +98,12 @@ void make_broker_users(const setting_values& all)
 {
     std::map<std::string, login> daemons;
     std::string fault = fault_of_broker(all, "AMQP_URL", "coursegate-ctl");
-    for (const auto& daemon : daemon_names()) {
+    for (const auto& daemon : all_daemon_names()) {
         const auto name = "AMQP_URL_" + suffix_of(daemon);
-        daemons.emplace(daemon, login_in(all, name));
-        if (fault.empty())
+        const bool is_enabled = slices::is_enabled(daemon);
+        if (is_enabled || all.contains(name)) // rotate-logins replaces a leftover login, too
+            daemons.emplace(daemon, login_in(all, name));
+        if (is_enabled && fault.empty())
             fault = fault_of_broker(all, name, daemon);
     }
     if (!is_broker_here(all)) {
@@ -111,6 +125,23 @@ void make_broker_users(const setting_values& all)
     change({"rabbitmqctl", "-q", "await_startup", "--timeout", "60"}, {});
     change({"rabbitmqctl", "-q", "import_definitions"}, definitions);
     fmt::print("broker: {} users were made\n", daemons.size() + 1);
+}
+
+std::string prometheus_targets(const setting_values& all)
+{
+    auto targets = nlohmann::json::array();
+    for (const auto& daemon : daemon_names())
+        if (const auto port = all.find("ADMIN_PORT_" + suffix_of(daemon)); port != all.end())
+            targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:" + port->second})},
+                {"labels", {{"daemon", daemon}}}});
+    if (const auto site = all.find("APP_URL"); site != all.end())
+    { // the blackbox exporter requests it as a browser does
+        const auto page = site->second + "/login";
+        targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:9115"})},
+            {"labels", {{"job", "site"}, {"instance", page}, {"__metrics_path__", "/probe"},
+                           {"__param_target", page}}}});
+    }
+    return targets.dump(1) + "\n";
 }
 
 } // namespace
@@ -147,7 +178,21 @@ bool is_broker_here(const setting_values& all)
     return is_here(all.at("AMQP_URL")) && has_program("rabbitmqctl");
 }
 
+void use_modules(const setting_values& all)
+{
+    auto env = environment_of(all);
+    runtime::read_modules(env);
+    env.finish();
+}
+
 std::vector<std::string> daemon_names()
+{
+    auto out = all_daemon_names();
+    std::erase_if(out, [](const std::string& name) { return !slices::is_enabled(name); });
+    return out;
+}
+
+std::vector<std::string> all_daemon_names()
 {
     std::vector<std::string> out;
     for (const auto& slice : slices::all())
@@ -159,7 +204,7 @@ std::map<std::string, std::vector<std::string>> asked_settings()
 {
     std::map<std::string, std::vector<std::string>> out;
     for (const auto& daemon : daemon_names())
-        out.emplace(daemon, names_of(settings_of(daemon)));
+        out.emplace(daemon, names_of(cached_settings_of(daemon)));
     return out;
 }
 
@@ -177,6 +222,12 @@ std::vector<std::string> faults_of_settings(const setting_values& all)
     return out;
 }
 
+void require_valid_settings(const setting_values& all)
+{
+    if (const auto faults = faults_of_settings(all); !faults.empty())
+        throw std::runtime_error(fmt::format("nothing was changed:\n{}", fmt::join(faults, "\n")));
+}
+
 std::string explained_settings(const setting_values& all, std::vector<described_setting> first)
 {
     // As in docs/settings.md: one entry for all daemons that describe a setting alike, the most widely read
@@ -184,14 +235,14 @@ std::string explained_settings(const setting_values& all, std::vector<described_
     std::vector<std::pair<asked_setting, std::vector<std::string>>> found;
     const auto daemons = daemon_names();
     for (const auto& daemon : daemons)
-        for (auto& asked : settings_of(daemon)) {
+        for (const auto& asked : cached_settings_of(daemon)) {
             const auto same = std::find_if(found.begin(), found.end(), [&](const auto& other) {
                 return other.first.name == asked.name && other.first.meaning == asked.meaning;
             });
             if (same != found.end())
                 same->second.push_back(daemon);
             else
-                found.emplace_back(std::move(asked), std::vector{daemon});
+                found.emplace_back(asked, std::vector{daemon});
         }
     std::stable_sort(found.begin(), found.end(),
         [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
@@ -213,27 +264,59 @@ std::string explained_settings(const setting_values& all, std::vector<described_
     return settings_text(known, all);
 }
 
-void save_installation(const setting_values& all)
+void install(const setting_values& all)
 {
+    auto interim = all;
+    if (auto before = read_settings_file(); before.contains("MIGRATE_DATABASE_URL"))
+        interim["MODULES"] = before["MODULES"];
+    save_settings_file(explained_settings(interim));
+    prepare_servers(all);
     save_settings_file(explained_settings(all));
-    auto targets = nlohmann::json::array();
-    for (const auto& daemon : daemon_names())
-        if (const auto port = all.find("ADMIN_PORT_" + suffix_of(daemon)); port != all.end())
-            targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:" + port->second})},
-                {"labels", {{"daemon", daemon}}}});
-    if (const auto site = all.find("APP_URL"); site != all.end())
-    { // the blackbox exporter requests it as a browser does
-        const auto page = site->second + "/login";
-        targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:9115"})},
-            {"labels", {{"job", "site"}, {"instance", page}, {"__metrics_path__", "/probe"},
-                           {"__param_target", page}}}});
+    save_targets(prometheus_targets(all));
+}
+
+void remove_logins(const std::string& daemon)
+{
+    const auto all = read_settings_file();
+    const auto suffix = "_" + suffix_of(daemon);
+    if (const auto name = "AMQP_URL" + suffix;
+        all.contains(name) && fault_of_broker(all, name, daemon).empty()) {
+        const auto user = login_in(all, name).user;
+        // A user that the operator has named may serve other programs, too.
+        if (is_broker_here(all) && user == slices::find(daemon).role())
+            change({"rabbitmqctl", "-q", "delete_user", user}, {});
+        else
+            fmt::print("broker: {} no longer needs the user {}\n", daemon, user);
     }
-    save_targets(targets.dump(1) + "\n");
+    setting_values removed;
+    for (const auto& [name, value] : all)
+        if (name.ends_with(suffix) && is_own(name.substr(0, name.size() - suffix.size())))
+            removed[name] = "";
+    change_settings_file(removed);
 }
 
 runtime::environment environment_of(const setting_values& all)
 {
     return runtime::environment{std::vector<std::pair<std::string, std::string>>(all.begin(), all.end())};
+}
+
+db::settings owner_settings(const setting_values& all)
+{
+    auto env = environment_of(all);
+    db::settings out;
+    out.url = env.secret("MIGRATE_DATABASE_URL", "owner of the database");
+    out.application_name = "coursegate-ctl";
+    env.finish();
+    return out;
+}
+
+void require_migratable(const setting_values& all)
+{
+    auto env = environment_of(all);
+    const auto broker = runtime::read_broker(env, "coursegate-ctl");
+    env.finish();
+    db::session owner{owner_settings(all)};
+    plan_migration(owner, broker);
 }
 
 void prepare_servers(const setting_values& all)
@@ -273,7 +356,7 @@ bool restart_daemons()
     }
     const std::vector<std::string> gateway{"systemctl", "try-restart", "coursegate@web-gateway.service"};
     std::vector<std::string> others{"systemctl", "try-restart", "coursegate@keep-queues.service"};
-    for (const auto& daemon : daemon_names())
+    for (const auto& daemon : all_daemon_names()) // a disabled module's unit stops, and skips its start
         if (daemon != "web-gateway")
             others.push_back("coursegate@" + daemon + ".service");
     run_program(gateway); // first, because the other daemons' pages rely on what it sends

@@ -3,6 +3,7 @@
 
 #include "domain/settings_file.hpp"
 
+#include "coursegate/db/pool.hpp"
 #include "coursegate/runtime/environment.hpp"
 
 #include <map>
@@ -11,18 +12,29 @@
 
 namespace coursegate::ctl {
 
-std::vector<std::string> daemon_names();
+// Enables the modules of MODULES in this process; until then all are enabled. Throws base::bad_configuration.
+void use_modules(const setting_values& all);
+
+std::vector<std::string> daemon_names();                          // the core and the enabled modules
+std::vector<std::string> all_daemon_names();                      // disabled modules, too
 std::map<std::string, std::vector<std::string>> asked_settings(); // by daemon, from its --help
 
 // The daemons' objections to these settings, each fault once. `all` must include what add_missing() adds.
 std::vector<std::string> faults_of_settings(const setting_values& all);
+void require_valid_settings(const setting_values& all); // throws runtime_error with these faults
 
 // The text of the settings file, with every setting explained and with these values. `first`: settings of
 // programs other than the daemons.
 std::string explained_settings(const setting_values& all, std::vector<described_setting> first = {});
 
-// Writes settings file and targets.json.
-void save_installation(const setting_values& all);
+// Writes the settings file and targets.json, and calls prepare_servers(). New logins are saved before the
+// servers learn them. A changed MODULES is saved only afterwards, so that the daemons can still start if the
+// migration is refused. After an interruption it is safe to run again.
+void install(const setting_values& all);
+
+// Deletes a disabled module's broker user, if the broker is on this machine, and then its logins and ports in
+// the settings file.
+void remove_logins(const std::string& daemon);
 
 // An environment as if the program had been started with these settings.
 runtime::environment environment_of(const setting_values& all);
@@ -34,6 +46,12 @@ std::string fault_of_broker(const setting_values& all, const std::string& name, 
 
 // Whether we can create the broker's users ourselves.
 bool is_broker_here(const setting_values& all);
+
+// How to connect as the database's owner. Throws base::bad_configuration.
+db::settings owner_settings(const setting_values& all);
+
+// Throws as plan_migration() does, for the servers of these settings.
+void require_migratable(const setting_values& all);
 
 // Creates the database, its owner and the broker's users, if the servers are on this machine and don't let us
 // in yet. Gives the broker's users the rights that this version needs. Then migrates, and tests every
@@ -48,8 +66,8 @@ bool has_units();
 // Whether the daemons are meant to run now.
 bool are_daemons_started();
 
-// Restarts the running daemons, and starts new ones. If they are not systemd units, it prints that the
-// operator must restart them, and returns false.
+// Restarts the running daemons, stops disabled ones, and then starts new ones. If they are not systemd units,
+// it prints that the operator must restart them, and returns false.
 bool restart_daemons();
 
 // The address of the daemon's admin port: http://127.0.0.1:9201. Empty if the settings have none.

@@ -1,11 +1,13 @@
 // keep-queues: restores exchanges, queues and bindings that get lost, for as long as it runs. The daemons'
 // logins may not do this: a thief of one login could then take over all queues.
 #include "commands/command.hpp"
+#include "commands/module_queues.hpp"
 
 #include "coursegate/amqp/caretaker.hpp"
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/base/error.hpp"
 #include "coursegate/log/log.hpp"
+#include "coursegate/runtime/modules.hpp"
 #include "coursegate/runtime/settings.hpp"
 #include "coursegate/slices/slices.hpp"
 
@@ -35,9 +37,15 @@ void rest(amqp::caretaker& care)
     }
 }
 
-// Leaves by an exception only.
-[[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
+// Returns when a module was enabled or disabled.
+void look_after(const amqp::settings& broker, const slices::module_set& configured, base::backoff& pause)
 {
+    const auto modules = modules_at_broker(broker, configured);
+    if (modules != configured)
+        log::warning("MODULES differs from the last migration, whose queues are kept instead",
+            {{"modules", fmt::to_string(fmt::join(modules, ","))}});
+    slices::set_enabled(modules);
+    amqp::caretaker care{broker, slices::whole_topology()};
     care.restore(); // nobody has looked since who knows when
     for (int look = 1;; ++look) {
         if (const auto sent = care.bring_back_unheard(); sent > 0)
@@ -50,6 +58,8 @@ void rest(amqp::caretaker& care)
             care.hold_back();
         const auto unbound = missing.empty() ? care.unbound() : std::vector<std::string>{};
         if (!missing.empty() || !unbound.empty()) {
+            if (modules_at_broker(broker, configured) != modules)
+                return; // the next call begins with a repair
             log::warning("something is missing at RabbitMQ",
                 {{"what", fmt::format("{}", fmt::join(missing, ", "))},
                     {"bindings_of", fmt::format("{}", fmt::join(unbound, ", "))}});
@@ -70,7 +80,9 @@ int run_keep_queues(runtime::environment& env, const std::vector<std::string>& w
     if (!args.positional().empty())
         throw usage_error("takes no arguments");
     const auto broker = runtime::read_broker(env, "coursegate-ctl keep-queues");
+    runtime::read_modules(env);
     env.finish();
+    const auto configured = slices::enabled_modules();
     // There is nothing to finish. A handler is needed because process 1 of a container ignores these signals
     // by default.
     for (const int number : {SIGTERM, SIGINT})
@@ -79,8 +91,7 @@ int run_keep_queues(runtime::environment& env, const std::vector<std::string>& w
     base::backoff pause({200ms, 5'000ms});
     for (;;) {
         try {
-            amqp::caretaker care{broker, slices::whole_topology()};
-            look_after(care, pause);
+            look_after(broker, configured, pause);
         }
         catch (const std::exception& e) {
             if (pause.failures() == 0)

@@ -1,6 +1,13 @@
-// migrate: schemas, tables, roles, broker topology. It refuses a database whose applied migrations differ
-// from the files. A crash anywhere leaves whole migrations applied, and the next run continues.
+// migrate: schemas, tables, roles and broker topology of the core and of the modules in MODULES. It removes
+// other modules. A crash anywhere leaves whole steps done, and the next run continues.
+//
+// The order of the steps protects data. A module's queues are deleted only after the transaction that found
+// its tables empty. Its role gets its rights last, so its daemon cannot work before its queues exist and the
+// core sees its views.
+#include "commands/migrate.hpp"
+
 #include "commands/command.hpp"
+#include "commands/module_queues.hpp"
 
 #include "clients/urls.hpp"
 
@@ -9,12 +16,12 @@
 #include "coursegate/amqp/topology.hpp"
 #include "coursegate/db/migrations.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/runtime/modules.hpp"
 #include "coursegate/runtime/settings.hpp"
-#include "coursegate/slices/entitlements.hpp"
-#include "coursegate/slices/handled_messages.hpp"
-#include "coursegate/slices/personal_data.hpp"
+#include "coursegate/slices/extensions.hpp"
+#include "coursegate/slices/installation.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/slices.hpp"
-#include "coursegate/slices/student_pages.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -37,16 +44,17 @@ bool is_declared(const amqp::settings& broker, const amqp::topology& topology)
 
 int say_what_would_happen(db::session& owner, const amqp::settings& broker, bool as_json)
 {
-    const auto state = db::compare_migrations(owner, slices::migrations());
-    state.require_no_conflicts();
-    const auto& migrations = state.pending;
+    const auto plan = plan_migration(owner, broker);
     const auto missing = amqp::caretaker(broker, slices::whole_topology()).missing();
     if (as_json) {
-        fmt::print("{}\n",
-            nlohmann::json{{"dry_run", true}, {"migrations", migrations}, {"declares", missing}}.dump(2));
+        fmt::print("{}\n", nlohmann::json{{"dry_run", true}, {"migrations", plan.pending},
+                               {"removed_modules", plan.removed_modules}, {"declares", missing}}
+                               .dump(2));
         return 0;
     }
-    for (const auto& one : migrations)
+    for (const auto& one : plan.removed_modules)
+        fmt::print("would remove the module {}, which holds no data\n", one);
+    for (const auto& one : plan.pending)
         fmt::print("would apply {}\n", one);
     for (const auto& one : missing)
         fmt::print("would declare {}\n", one);
@@ -55,6 +63,19 @@ int say_what_would_happen(db::session& owner, const amqp::settings& broker, bool
 }
 
 } // namespace
+
+migration_plan plan_migration(db::session& owner, const amqp::settings& broker)
+{
+    const auto state = db::compare_migrations(owner, slices::migrations());
+    state.require_no_conflicts();
+    owner.transact(slices::require_removable);
+    require_no_leftover_work(broker);
+    migration_plan out{state.pending, {}};
+    for (const auto& name : owner.transact(slices::installed_modules))
+        if (!slices::is_enabled(name))
+            out.removed_modules.push_back(name);
+    return out;
+}
 
 int run_migrate(runtime::environment& env, const std::vector<std::string>& words)
 {
@@ -66,8 +87,9 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& words
     owner.application_name = "coursegate-ctl";
     owner.statement_timeout = std::chrono::minutes(10);
     const auto broker = runtime::read_broker(env, "coursegate-ctl");
+    runtime::read_modules(env);
     std::vector<slices::role_setting> roles;
-    for (const auto& slice : slices::all()) {
+    for (const auto& slice : slices::enabled()) {
         const auto variable = "DATABASE_URL_" + slice.url_variable();
         const auto url = env.secret(variable, "login role of " + slice.service, false);
         if (url.empty())
@@ -83,34 +105,34 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& words
     db::session session{owner};
     if (args.has("--dry-run"))
         return say_what_would_happen(session, broker, args.has("--json"));
+    plan_migration(session, broker); // refuses without locking a table
+    const auto removed = slices::remove_disabled_modules(session);
+
+    const auto topology = slices::whole_topology();
+    const bool was_there = is_declared(broker, topology);
+    apply_topology(broker);
+    const auto declared_at = std::chrono::steady_clock::now();
+
     const auto all = db::migrate(session, slices::migrations());
     std::vector<std::string> fresh;
     for (const auto& one : all)
         if (!one.was_there)
             fresh.push_back(one.schema + "/" + one.name);
 
-    slices::join_entitlements(session, slices::entitling_views());
-    slices::join_reserved_courses(session, slices::reserving_views());
-    slices::join_goods(session, slices::goods_views());
-    slices::join_facts_of_goods(session);
-    slices::join_personal_data(session);
-    slices::join_faults(session);
-    slices::join_today(session);
-    slices::join_student_pages(session);
-    slices::join_handled_messages(session);
+    slices::join_extensions(session);
     slices::apply_roles(session, roles);
 
-    const auto topology = slices::whole_topology();
-    const bool was_there = is_declared(broker, topology);
-    amqp::declare(broker, topology);
     if (!was_there)
-        std::this_thread::sleep_for(peace_after_declaration);
+        std::this_thread::sleep_until(declared_at + peace_after_declaration);
     if (args.has("--json")) {
-        fmt::print("{}\n", nlohmann::json{{"dry_run", false}, {"migrations", fresh}, {"roles", roles.size()},
-                               {"queues", topology.queues.size()}, {"queues_were_there", was_there}}
-                               .dump(2));
+        fmt::print("{}\n",
+            nlohmann::json{{"dry_run", false}, {"migrations", fresh}, {"removed_modules", removed},
+                {"roles", roles.size()}, {"queues", topology.queues.size()}, {"queues_were_there", was_there}}
+                .dump(2));
         return 0;
     }
+    for (const auto& one : removed)
+        fmt::print("removed the module {}, which held no data\n", one);
     if (fresh.size() < all.size()) // a new database gets all of them, and nobody reads that list
         for (const auto& one : fresh)
             fmt::print("applied {}\n", one);

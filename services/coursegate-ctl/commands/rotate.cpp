@@ -35,6 +35,7 @@ constexpr std::chrono::minutes longest_silence{2};
 
 setting_values written_settings(const char* secret)
 {
+    lock_settings_file();
     auto all = read_settings_file();
     if (all[secret].empty())
         throw std::runtime_error(fmt::format(
@@ -159,6 +160,7 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
     const arguments args{words, {}, {"--dry-run", "--json"}};
     env.finish();
     auto all = written_settings("ADMIN_API_TOKEN");
+    use_modules(all);
     setting_values fresh;
     const bool makes_broker_users = is_broker_here(all);
     if (!makes_broker_users)
@@ -190,6 +192,7 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
                 fmt::join(names.get<std::vector<std::string>>(), "\n"));
         return 0;
     }
+    require_migratable(all); // a later refusal would leave the broker with passwords that nobody has
     for (const auto& [name, value] : fresh)
         all[name] = value;
     {

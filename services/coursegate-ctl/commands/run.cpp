@@ -22,7 +22,7 @@ namespace coursegate::ctl {
 int run_run(runtime::environment&, const std::vector<std::string>& words)
 {
     const arguments args{words, {}, {}};
-    const auto daemons = daemon_names();
+    const auto daemons = all_daemon_names();
     if (args.positional().size() != 1 ||
         std::find(daemons.begin(), daemons.end(), args.positional()[0]) == daemons.end())
         throw usage_error(fmt::format("say which daemon: {}", fmt::join(daemons, ", ")));

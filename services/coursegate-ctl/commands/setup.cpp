@@ -6,6 +6,7 @@
 #include "commands/command.hpp"
 #include "commands/divide.hpp"
 #include "commands/installation.hpp"
+#include "commands/modules.hpp"
 #include "commands/prompt.hpp"
 
 #include "clients/gateway.hpp"
@@ -131,6 +132,27 @@ void ask_for_site(setting_values& all, std::string& admin)
     ask_for_stepik_sign_in(all);
 }
 
+// Adds the required modules to a list. Throws usage_error for an unknown name.
+std::string completed_modules(const std::string& list)
+{
+    return list == "all" ? list : modules_setting(modules_named(list));
+}
+
+void ask_for_modules(std::string& list)
+{
+    fmt::print("Videos, the site and the bot need no module. You can also enable modules later.\n");
+    print_modules(modules_named(list));
+    ask_for("Modules to enable, comma separated, or all; empty: none", list, [&]() -> std::string {
+        try {
+            list = completed_modules(list);
+            return {};
+        }
+        catch (const usage_error& e) {
+            return e.what();
+        }
+    });
+}
+
 // Whether `list` still has every key of `before`. What a lost key encrypted can't be decrypted any more.
 bool has_all_keys(const std::string& list, const std::string& before)
 {
@@ -254,9 +276,10 @@ void ask_for_course(json_api& gateway)
 int run_setup(runtime::environment&, const std::vector<std::string>& words)
 {
     const arguments args{
-        words, {"--site", "--admin", "--database", "--broker", "--course", "--set"}, {"--yes"}};
+        words, {"--site", "--admin", "--database", "--broker", "--course", "--modules", "--set"}, {"--yes"}};
     if (!args.positional().empty())
         throw usage_error("takes options only");
+    lock_settings_file();
     auto all = read_settings_file();
     if (args.has("--site"))
         all["APP_URL"] = args.value("--site");
@@ -271,8 +294,9 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
         env; // read again, so that the bot's token is checked through a proxy given with --set
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.finish();
-    const auto asked = asked_settings();
-    take(all, given, asked);
+    if (!given.empty())
+        take(all, given, asked_settings()); // of all modules, because none is chosen yet
+    all["MODULES"] = completed_modules(args.value("--modules", all["MODULES"]));
     if (all["APP_URL"].empty())
         all["APP_URL"] = "http://127.0.0.1:8080";
     auto admin = args.value("--admin");
@@ -291,12 +315,13 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
     if (all["APP_URL"].starts_with("https://") && all["TRUSTED_PROXIES"].empty())
         all["TRUSTED_PROXIES"] = "127.0.0.1";
 
-    add_missing(all, asked);
-    if (const auto faults = faults_of_settings(all); !faults.empty())
-        throw std::runtime_error(fmt::format("nothing was changed:\n{}", fmt::join(faults, "\n")));
-    save_installation(all);
+    if (asks && !args.has("--modules"))
+        ask_for_modules(all["MODULES"]);
+    use_modules(all);
+    add_missing(all, asked_settings());
+    require_valid_settings(all);
     fmt::print("settings: {}\n", settings_path());
-    prepare_servers(all);
+    install(all);
     const bool runs =
         are_daemons_started() && restart_daemons(); // apply these settings before any account is created
 
@@ -310,7 +335,7 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
         auto env = environment_of(all);
         run_admin(env, {"--email", admin});
     }
-    if (has_systemd()) {
+    if (has_units()) {
         run_program({"systemctl", "enable", "-q", "coursegate.target"});
         fmt::print("{}", runs ? "\nThe daemons have begun anew with these settings\n"
                               : "\nNow: systemctl start coursegate.target\n");

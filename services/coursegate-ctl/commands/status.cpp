@@ -1,5 +1,6 @@
 // status: one screen that says whether the system works and where it does not.
 #include "commands/command.hpp"
+#include "commands/modules.hpp"
 #include "commands/unheard.hpp"
 
 #include "storage/sealed_boxes.hpp"
@@ -145,8 +146,12 @@ int run_status(runtime::environment& env, const std::vector<std::string>& words)
     env.finish();
 
     db::session session{owner};
-    const auto found = read_system_state(session);
+    const auto modules_error = use_installed_modules(session);
+    auto found = read_system_state(session);
+    if (!modules_error.empty())
+        found.broken.push_back(modules_error);
     auto state = to_json(found);
+    state["modules"] = slices::enabled_modules();
     state["sealed_by_old_keys"] = nullptr;
     if (!keys.expose().empty()) {
         const auto boxes = count_boxes(session, std::string(keys.expose()));

@@ -4,6 +4,7 @@
 // After an interruption it is safe to run again.
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
+#include "commands/migrate.hpp"
 
 #include "clients/gateway.hpp"
 #include "clients/settings_store.hpp"
@@ -64,29 +65,30 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
     const auto broker = runtime::read_broker(env, "coursegate-ctl");
     env.finish();
 
-    db::session session{owner};
-    const auto migrations = db::compare_migrations(session, slices::migrations());
-    migrations.require_no_conflicts();
-    const auto missing = amqp::caretaker(broker, slices::whole_topology()).missing();
+    if (!args.has("--check"))
+        lock_settings_file();
     auto all = read_settings_file();
     const bool has_file = !all.empty(); // in containers the settings come from the environment
+    use_modules(has_file ? all : environment_settings());
+    db::session session{owner};
+    const auto plan = plan_migration(session, broker);
+    const auto missing = amqp::caretaker(broker, slices::whole_topology()).missing();
     const auto made = has_file ? add_missing(all, asked_settings()) : std::vector<std::string>{};
 
     fmt::print("to version {}\n", COURSEGATE_VERSION);
     say("new settings, made by themselves", made);
-    say("migrations, while the daemons go on", migrations.pending);
+    say("migrations, while the daemons go on", plan.pending);
+    say("modules that MODULES omits, which hold no data and are removed", plan.removed_modules);
     say("new at the broker", missing);
-    if (made.empty() && migrations.pending.empty() && missing.empty())
+    if (made.empty() && plan.pending.empty() && plan.removed_modules.empty() && missing.empty())
         fmt::print("database, broker and settings are ready for it\n");
     if (args.has("--check")) {
         say_who_runs();
         fmt::print("they restart at the end, web-gateway first\n");
         return 0;
     }
-    if (has_file) {
-        save_installation(all);
-        prepare_servers(all);
-    }
+    if (has_file)
+        install(all);
     else
         run_migrate(env, {});
     restart_daemons();

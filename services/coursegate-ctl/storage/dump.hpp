@@ -40,8 +40,8 @@ struct load_order
 // so that `migrate` afterwards upgrades them like any database of that age. One transaction: any error or
 // interruption leaves everything as before. Returns the number of rows.
 //
-// Throws runtime_error with the reason: a damaged file, a dump with other migrations, a key that is missing
-// here, daemons that are connected, or a database that already has people.
+// Throws runtime_error with the reason: a damaged file, a dump with other migrations, a module or key that is
+// missing here, daemons that are connected, or a database that already has people.
 std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_order& order);
 
 } // namespace coursegate::ctl

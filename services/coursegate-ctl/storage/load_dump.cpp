@@ -6,6 +6,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/migrations.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <fmt/format.h>
@@ -39,6 +40,18 @@ constexpr db::statement select_references{"ctl.references", R"(
 constexpr db::statement select_places{"ctl.transaction_ids", R"(
     select attrelid::regclass::text as name, quote_ident(attname) as field from pg_attribute join pg_class c on c.oid = attrelid
     where relnamespace::regnamespace::text = any ($1) and relkind = 'r' and atttypid = 'xid8'::regtype and not attisdropped)"};
+
+void require_modules_of(const nlohmann::json& head)
+{
+    std::vector<std::string> omitted;
+    for (const auto& slice : slices::all())
+        if (!slices::is_enabled(slice.service) && head.at("migrations").contains(slice.schemas.front()))
+            omitted.push_back(slice.service);
+    if (!omitted.empty())
+        throw std::runtime_error(fmt::format(
+            "the dump has modules that MODULES omits. Enable them first: coursegate-ctl modules enable {}",
+            fmt::join(omitted, " ")));
+}
 
 // The migrations of this version that the dump had applied.
 std::vector<db::migration> migrations_of(const nlohmann::json& head)
@@ -205,6 +218,7 @@ try {
         const auto head = nlohmann::json::parse(file.line().value_or(""), nullptr, false);
         if (!head.is_object() || head.value("coursegate_dump", 0) != 1)
             throw std::runtime_error("this is no dump that `coursegate-ctl dump` has written");
+        require_modules_of(head);
         const auto migrations = migrations_of(head);
         must_open(keys, head);
         const auto there = migrated_schemas(tx);

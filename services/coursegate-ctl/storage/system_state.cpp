@@ -1,6 +1,7 @@
 #include "storage/system_state.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/slices.hpp"
 
 namespace coursegate::ctl {
@@ -48,7 +49,7 @@ system_state read_system_state(db::session& owner)
                                 db::get<std::string>(row, "reason");
         for (const auto& row : tx.exec(count_grants))
             out.grants.push_back(db::read<grant_count>(row));
-        for (const auto& slice : slices::all()) {
+        for (const auto& slice : slices::enabled()) {
             // schema names come from our own slice.json, never from outside
             const auto sql =
                 "select count(*) as waiting, coalesce(extract(epoch from now() - min(created_at)), 0) as "
@@ -67,9 +68,10 @@ system_state read_system_state(db::session& owner)
             out.courses.push_back(std::move(c));
         }
         out.faults = faults::read_by_course(tx, {.operators = true});
-        for (const auto& row : tx.exec(read_outages))
-            out.broken.push_back(db::get<std::string>(row, "part") + " since " +
-                                 base::to_iso8601(db::get<base::time_point>(row, "began_at")));
+        if (slices::is_enabled("monitor"))
+            for (const auto& row : tx.exec(read_outages))
+                out.broken.push_back(db::get<std::string>(row, "part") + " since " +
+                                     base::to_iso8601(db::get<base::time_point>(row, "began_at")));
         return out;
     });
 }

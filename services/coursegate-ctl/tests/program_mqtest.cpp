@@ -1,4 +1,5 @@
 // The program itself against a broker and a database of its own.
+#include "commands/module_queues.hpp"
 #include "domain/settings_file.hpp"
 
 #include "coursegate/amqp/caretaker.hpp"
@@ -54,7 +55,8 @@ struct terminal
         o.program = testkit::built_program("coursegate-ctl");
         o.arguments = std::move(words);
         o.environment = settings;
-        o.environment.insert({{"AMQP_URL", broker.url()}, {"AMQP_PREFIX", broker.prefix()}});
+        o.environment.insert(
+            {{"AMQP_URL", broker.url()}, {"AMQP_PREFIX", broker.prefix()}, {"MODULES", "all"}});
         if (!owner_url.empty())
             o.environment["MIGRATE_DATABASE_URL"] = owner_url;
         testkit::process program(std::move(o));
@@ -118,7 +120,7 @@ struct running_site
             {"AMQP_URL_WEB_GATEWAY", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()},
             {"DATABASE_URL_WEB_GATEWAY", database.url_as("web-gateway")},
             {"SECRET_KEY", base::to_base64(std::string(32, 'k'))}, {"ADMIN_API_TOKEN", token}, {"PORT", port},
-            {"ADMIN_PORT_WEB_GATEWAY", "0"}};
+            {"ADMIN_PORT_WEB_GATEWAY", "0"}, {"MODULES", "all"}};
         gateway.emplace(std::move(o));
         REQUIRE(gateway->said("\"message\":\"ready\"", 120s));
         settings = {{"GATEWAY_URL", "http://127.0.0.1:" + port}, {"GATEWAY_TOKEN", token}};
@@ -243,13 +245,52 @@ TEST_CASE("keep-queues puts back what somebody has deleted")
     testkit::process_options o;
     o.program = testkit::built_program("coursegate-ctl");
     o.arguments = {"keep-queues"};
-    o.environment = {{"AMQP_URL", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()}};
+    o.environment = {{"AMQP_URL", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()}, {"MODULES", "all"}};
     testkit::process keeper(std::move(o));
     amqp::caretaker look(t.broker.settings(), slices::whole_topology());
     amqp::remove(t.broker.settings(), one_queue(work)); // the exchanges of all, too
     CHECK_FALSE(look.missing().empty());
     CHECK(testkit::eventually(3 * amqp::caretaker::look_interval, [&] { return look.missing().empty(); }));
     CHECK(keeper.stop() == 0);
+}
+
+TEST_CASE("a disabled module's queues go, unless a payment waits in them", "[modules]")
+{
+    const slices::scoped_modules with_billing{slices::module_set{"billing"}};
+    terminal t(slices::whole_topology());
+    const auto broker = t.broker.settings();
+    const slices::scoped_modules core{slices::module_set{}};
+    CHECK(ctl::modules_at_broker(broker, {}) == slices::module_set{"billing"});
+
+    t.put("billing.accounts", {"a"}, R"({"dataschema": "urn:coursegate:event:account_linked:v1"})");
+    for (const auto* const queue : {"billing.stars", "billing.stars.retry.10m", "billing.stars.dead"}) {
+        t.put(queue, {"b"}, R"({"dataschema": "urn:coursegate:event:stars_paid:v1"})");
+        REQUIRE(t.holds(queue, 1));
+        CHECK_THROWS_WITH(ctl::require_no_leftover_work(broker),
+            Catch::Contains(t.name(queue) + " still holds stars_paid.v1"));
+        REQUIRE(t.holds(queue, 1));
+        t.look.drain(t.name(queue), 1);
+        REQUIRE(t.holds(queue, 0));
+    }
+    CHECK_NOTHROW(ctl::require_no_leftover_work(broker));
+
+    CHECK_THAT(ctl::leftover_queues(broker), Catch::VectorContains(t.name("telegram-bot.stars")));
+    ctl::apply_topology(broker);
+    CHECK(ctl::leftover_queues(broker).empty());
+    CHECK(amqp::caretaker(broker, slices::whole_topology()).missing().empty());
+    CHECK_THAT(amqp::caretaker(broker, t.wanted).missing(), Catch::VectorContains(t.name("billing.copies")));
+    CHECK(ctl::modules_at_broker(broker, slices::all_modules()).empty());
+
+    // A payment that arrives now has no queue. It waits until billing is enabled again.
+    amqp::copy payment;
+    payment.message_id = "c";
+    CHECK(t.look.publish("stars_paid.v1", payment));
+    REQUIRE(t.holds("unheard", 1));
+    const slices::scoped_modules again{slices::module_set{"billing"}};
+    ctl::apply_topology(broker);
+    CHECK(ctl::modules_at_broker(broker, {}) == slices::module_set{"billing"});
+    CHECK(amqp::caretaker(broker, t.wanted).bring_back_unheard() == 1);
+    CHECK(t.holds("billing.stars", 1));
 }
 
 TEST_CASE("the first admin is made once, and gets a link to come in by")

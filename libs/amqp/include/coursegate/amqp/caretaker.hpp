@@ -53,6 +53,15 @@ public:
     // Events that found no binding although a queue is to get them are published again; returns how many.
     std::size_t bring_back_unheard();
 
+    // The full names of the queues of `other` that exist, with their retry and dead queues.
+    std::vector<std::string> existing(const topology& other);
+    // Deletes the queues of `other` with their messages, and the exchanges that only they need.
+    void remove(const topology& other);
+
+    // A marker at the broker by which all caretakers know that a service's queues were removed on purpose.
+    void mark_disabled(const std::string& service, bool is_disabled);
+    bool is_marked_disabled(const std::string& service);
+
 private:
     struct impl;
     std::unique_ptr<impl> impl_;
