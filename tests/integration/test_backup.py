@@ -8,7 +8,7 @@ import tempfile
 import pytest
 
 from support.external import attempt, run
-from support.world import ROOT, eventually
+from support.world import ROOT, World, eventually
 
 pytestmark = [pytest.mark.long("operations"), pytest.mark.optimised, pytest.mark.timeout(10 * 60)]
 
@@ -48,12 +48,9 @@ def people():
     return sql("select email from accounts.users order by email").replace("@example.org", "").split()
 
 
-def migrations():
-    for schema in sorted(ROOT.glob("services/*/migrations/*/")):
-        yield f"create schema {schema.name}; set search_path = {schema.name}, public;"
-        yield "create table schema_migrations (name text);"
-        for folder in (ROOT / "libs/slices/migrations", schema):
-            yield from (path.read_text() for path in sorted(folder.glob("*.sql")))
+def migrated_database(modules):
+    with World("backup", modules=modules) as world:
+        return run(POSTGRES / "pg_dump", "--no-owner", "--no-privileges", world.database_url())
 
 
 class Installation:
@@ -61,7 +58,7 @@ class Installation:
         self.folder, self.data, self.repository = folder, folder / "data", folder / "repository"
         self.settings, self.config = folder / "coursegate.env", folder / "backup.conf"
 
-    def create(self):
+    def create(self, dump):
         if AS_POSTGRES:
             shutil.chown(self.folder, "postgres", "postgres")
         self.folder.chmod(0o755)
@@ -71,7 +68,7 @@ class Installation:
             config.write("archive_mode = on\narchive_command = 'false'\n")
         self.start()
         postgres("createdb", "coursegate")
-        sql("\n".join(migrations()))
+        sql(dump)
         self.settings.write_text("SECRET_KEY=of-this-installation\n")
         run(BACKUP, "setup", self.repository, "repo1-retention-diff=3")
 
@@ -90,7 +87,8 @@ class Installation:
 
 
 @pytest.fixture
-def installation(monkeypatch):
+def installation(monkeypatch, request):
+    dump = migrated_database(modules=getattr(request, "param", None))
     with tempfile.TemporaryDirectory() as folder:  # the user postgres cannot enter tmp_path
         new = Installation(pathlib.Path(folder))
         for name in ("PGUSER", "PGPASSWORD", "PGDATABASE"):  # tests/run has set them for its own server
@@ -102,7 +100,7 @@ def installation(monkeypatch):
         monkeypatch.setenv("COURSEGATE_CTL", "/bin/echo")
         monkeypatch.setenv("MIGRATE_DATABASE_URL", "postgresql:///coursegate")
         try:
-            new.create()
+            new.create(dump)
             yield new
         finally:
             if (new.data / "postmaster.pid").exists():
@@ -114,6 +112,14 @@ def test_unwritable_storage_is_refused_and_backups_continue(installation):
     assert attempt(BACKUP, "setup", "/nobody-may-write-here", "repo1-type=posix").returncode != 0
     assert (sql("show archive_command"), installation.config.read_text()) == before
     run(BACKUP)
+
+
+@pytest.mark.parametrize("installation", [[]], indirect=True, ids=["core"])
+def test_backups_need_no_module(installation):
+    moment = sql("select now()")
+    add_person("anna")
+    assert "certificates are 1 0 0 0" in run(BACKUP, "prove")
+    assert "new people 1, orders 0," in run(BACKUP, "restore", "--to", moment)
 
 
 def assert_verification_finds_inconsistent_rows():

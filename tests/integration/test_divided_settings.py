@@ -90,7 +90,7 @@ def test_no_unit_gets_the_whole_settings_file():
 def asked():
     """The names of the settings that each daemon reads."""
     asked = {daemon: asked_by(daemon) for daemon in services.daemons()} | {
-        KEEPER: ["AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE"]
+        KEEPER: ["AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE", "MODULES"]
     }
     assert "TELEGRAM_BOT_DEV_TOKEN" in asked["telegram-bot"], "TELEGRAM_BOTS adds no setting"
     return asked
@@ -117,6 +117,16 @@ def values(asked, tmp_path):
 @pytest.mark.parametrize("daemon", DAEMONS)
 def test_a_daemon_gets_what_it_reads_and_nothing_else(asked, values, tmp_path, daemon):
     check_part(daemon, asked[daemon], part_of(tmp_path, daemon), values)
+
+
+@pytest.mark.parametrize(
+    "modules, daemon, code",
+    [("", "billing", 1), ("billing", "billing", 0), ("", "web-gateway", 0), ("", KEEPER, 0), ("biling", "billing", 0)],
+)
+def test_systemd_skips_only_a_module_that_a_valid_file_omits(tmp_path, modules, daemon, code):
+    (tmp_path / "all.env").write_text(f"MODULES={modules}\n")
+    env = {**os.environ, "MODULES": "all", "COURSEGATE_SETTINGS": str(tmp_path / "all.env")}  # from the last start
+    assert subprocess.run([program("coursegate-ctl"), "should-start", daemon], env=env, timeout=60).returncode == code
 
 
 @pytest.mark.usefixtures("values")

@@ -70,12 +70,14 @@ def restore_across_a_key_rotation(machine):
     machine.run("coursegate-ctl users add boris@example.org")
     key = machine.setting("SECRET_KEY")
     machine.run("coursegate-ctl rotate-keys")
+    machine.run("coursegate-ctl modules disable webhook-sender")
     machine.wait_ready()
     assert " new people 1," in machine.run(f"coursegate-ctl restore --to '{moment}'")
     assert people(machine) == {"anna", "boris"}
     machine.run(f"coursegate-ctl restore --to '{moment}' --yes")
     machine.wait_ready()
     assert people(machine) == {"anna"}
+    assert "webhook-sender" in machine.setting("MODULES")
     machine.assert_videos_open()  # the course's credentials are encrypted with the old key
     assert machine.setting("SECRET_KEY").endswith(f",{key}")
 

@@ -19,19 +19,33 @@ def assert_daemons_are_isolated(machine):
     print(machine.run("python3 -", input=(ROOT / "tests/support/daemon_users.py").read_text()))
 
 
+def assert_modules_are_switched(machine):
+    """Begins with no module, and ends with all."""
+    state = "systemctl show -P ActiveState coursegate@billing"
+    assert machine.run(state) == "inactive"
+    for command, expected in ("enable billing", "active"), ("disable billing", "inactive"), ("enable all", "active"):
+        machine.run(f"coursegate-ctl modules {command}")
+        machine.wait_ready()
+        assert machine.run(state) == expected
+        assert (machine.attempt("coursegate-ctl orders").returncode == 0) == (expected == "active")
+        assert ("coursegate_billing" in machine.run("rabbitmqctl -q list_users")) == (expected == "active")
+
+
 def test_installation_works_within_five_minutes_and_survives_a_reboot():
     with debian_machines() as boot:
         machine = boot("learn")
         began = time.monotonic()
         machine.install()
         machine.start_sandbox()
-        assert "login/link?token=" in machine.set_up()
+        assert "login/link?token=" in machine.set_up(modules="")
         machine.wait_for("curl -fsS -o /dev/null http://127.0.0.1:8080/login")
         seconds = time.monotonic() - began
         print(f"the first page came after {seconds:.0f} s")
         assert seconds < 300
         machine.wait_ready()
         machine.assert_videos_open()
+
+        assert_modules_are_switched(machine)
 
         key = machine.setting("SECRET_KEY")
         machine.run("coursegate-ctl setup --yes")

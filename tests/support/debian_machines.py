@@ -72,12 +72,12 @@ class DebianMachine:
         self.run(f"{APT_INSTALL} /root/coursegate-sandbox_*.deb")
         self.run("systemd-run -q --setenv=PORT=8090 /usr/lib/coursegate/sandbox")
 
-    def set_up(self):
+    def set_up(self, modules="all"):
         """Connects the sandbox's course and starts the daemons. Returns the output of `setup`."""
         output = self.run(
             "STEPIK_CLIENT_ID=sandbox-client STEPIK_CLIENT_SECRET=sandbox-secret"
             " BOOMSTREAM_API_KEY=sandbox-key BOOMSTREAM_SUBSCRIPTION=SBXVIDEO"
-            f" coursegate-ctl setup --yes --admin olga@example.org --course {COURSE}"
+            f" coursegate-ctl setup --yes --admin olga@example.org --course {COURSE} --modules '{modules}'"
             f" --set STEPIK_URL={SANDBOX} --set BOOMSTREAM_URL={SANDBOX}"
             " --set STEPIK_REQUESTS_PER_SECOND=20 --set STEPIK_SWEEP_SECONDS=2"
         )
