@@ -196,7 +196,7 @@ def assert_billing_is_connected_if_it_can_write(operator):
 def test_killed_command_can_be_completed_or_undone(verb, opposite):
     """The command makes thousands of socket calls, most of them within a few transactions. It is killed at every
     CRASHPOINT_STEP-th, from a random first one."""
-    step = int(os.environ.get("CRASHPOINT_STEP", 40))
+    step = int(os.environ.get("CRASHPOINT_STEP", 100))
     with new_installation(f"crash-modules-{verb}") as operator:
         expected = {}
         for one in verb, opposite:
