@@ -28,7 +28,7 @@ public:
     bool takes(currency) const override { return true; }
     std::chrono::minutes waits() const override { return std::chrono::minutes(30); }
 
-    async::task<void> check(const provider_account&) override { co_return; }
+    async::task<account_mode> check(const provider_account&) override { co_return account_mode{}; }
     async::task<payment_answer> ask(const provider_account& a, const payment_request& p) override
     {
         return read(a, p);
