@@ -104,7 +104,7 @@ TEST_CASE("every event is published by whom its example names, and heard by some
     std::map<std::string, std::set<std::string>> publishers;
     std::set<std::string> heard, with_listings;
     for (const auto& s : slices::all()) {
-        if (!s.listings.empty())
+        if (s.extends("billing.v_listings"))
             with_listings.insert("/" + s.service);
         for (const auto& key : s.publishes)
             publishers[key].insert("/" + s.service);
