@@ -3,6 +3,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 
 #include <fmt/format.h>
 
@@ -28,57 +29,40 @@ std::string decoded(std::string_view text, std::size_t position, std::string_vie
 broker_address parse_address(std::string_view url, std::size_t position)
 {
     broker_address out;
-    if (url.starts_with("amqp://"))
-        url.remove_prefix(7);
-    else if (url.starts_with("amqps://")) {
-        url.remove_prefix(8);
+    const auto parts = base::split_url(url);
+    if (parts.scheme == "amqps") {
         out.tls = true;
         out.port = 5671;
     }
-    else
+    else if (parts.scheme != "amqp")
         refuse(position, "must begin with amqp:// or amqps://");
 
     if (url.find_first_of("?#") != std::string_view::npos)
         refuse(position, "takes no ? or # (in a password they are written %3F and %23)");
 
-    const auto slash = url.find('/');
-    if (slash != std::string_view::npos && slash + 1 < url.size())
-        out.vhost = decoded(url.substr(slash + 1), position, "vhost");
-    const auto authority = url.substr(0, slash);
-
-    const auto at = authority.rfind('@');
-    if (at == std::string_view::npos)
+    if (parts.path.size() > 1)
+        out.vhost = decoded(parts.path.substr(1), position, "vhost");
+    if (parts.user.empty())
         refuse(position, "names no user (amqp://user:password@host)");
-    const auto login = authority.substr(0, at);
-    const auto colon = login.find(':');
-    if (colon == std::string_view::npos)
+    if (parts.authority[parts.user.size()] != ':')
         refuse(position, "names no password (amqp://user:password@host)");
-    out.user = decoded(login.substr(0, colon), position, "user");
-    out.password = base::secret(decoded(login.substr(colon + 1), position, "password"));
-    if (out.user.empty())
-        refuse(position, "names no user (amqp://user:password@host)");
+    out.user = decoded(parts.user, position, "user");
+    out.password = base::secret(decoded(parts.password, position, "password"));
 
-    auto host = authority.substr(at + 1);
-    std::string_view port;
+    auto host = parts.host;
     if (host.starts_with('[')) {
-        const auto end = host.find(']');
-        if (end == std::string_view::npos)
+        if (!host.ends_with(']'))
             refuse(position, "the host's [ is not closed");
-        port = host.substr(end + 1);
-        host = host.substr(1, end - 1);
-    }
-    else if (const auto at_port = host.find(':'); at_port != std::string_view::npos) {
-        port = host.substr(at_port);
-        host = host.substr(0, at_port);
+        host = host.substr(1, host.size() - 2);
     }
     if (host.empty())
         refuse(position, "names no host");
     out.host = std::string(host);
-    if (!port.empty()) {
-        const auto digits = port.substr(1);
+    if (parts.host != parts.host_and_port) {
+        const auto digits = parts.port;
         const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), out.port);
-        if (port.front() != ':' || failed != std::errc{} || end != digits.data() + digits.size() ||
-            out.port < 1 || out.port > 65'535)
+        if (failed != std::errc{} || end != digits.data() + digits.size() || out.port < 1 ||
+            out.port > 65'535)
             refuse(position, "the port must be a number from 1 to 65535");
     }
     return out;

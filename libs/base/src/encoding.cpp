@@ -5,6 +5,7 @@
 
 #include <sys/random.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdint>
@@ -69,6 +70,15 @@ std::string to_base64(std::string_view bytes)
     out += base64_digits[group >> 12 & 63];
     out += left == 2 ? base64_digits[group >> 6 & 63] : '=';
     out += '=';
+    return out;
+}
+
+std::string to_base64url(std::string_view bytes)
+{
+    auto out = to_base64(bytes);
+    std::erase(out, '=');
+    std::ranges::replace(out, '+', '-');
+    std::ranges::replace(out, '/', '_');
     return out;
 }
 

@@ -1,6 +1,7 @@
 #include "coursegate/courses/contact.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/url.hpp"
 
 namespace coursegate::courses {
 
@@ -11,8 +12,8 @@ author_contact contact_of(const course& c)
         return {{}, "/help/ask?course=" + std::to_string(c.id)};
     if (to.starts_with('@'))
         return {to, "https://t.me/" + to.substr(1)};
-    if (const auto scheme = to.find("://"); scheme != to.npos)
-        return {to.substr(scheme + 3), to};
+    if (const auto url = base::split_url(to); !url.scheme.empty())
+        return {std::string(url.authority).append(url.rest), to};
     const auto at = to.rfind('@');
     return {to, "mailto:" + base::percent_encode(to.substr(0, at)) + to.substr(at)};
 }

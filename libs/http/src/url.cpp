@@ -3,6 +3,7 @@
 #include "text.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/http/client.hpp"
 
 #include <algorithm>
@@ -36,39 +37,18 @@ base::result<url> parse_url(std::string_view text)
     if (!std::all_of(text.begin(), text.end(), [](unsigned char c) { return c > 32 && c < 127; }))
         return bad("a character that must be percent-encoded");
     url out;
-    const auto colon = text.find("://");
-    const auto scheme = text.substr(0, colon);
-    if (colon == std::string_view::npos ||
-        !(equal_without_case(scheme, "http") || equal_without_case(scheme, "https")))
+    const auto parts = base::split_url(text);
+    out.is_tls = equal_without_case(parts.scheme, "https");
+    if (!out.is_tls && !equal_without_case(parts.scheme, "http"))
         return bad("not http:// or https://");
-    out.is_tls = scheme.size() == 5;
-    text.remove_prefix(colon + 3);
-    text = text.substr(0, text.find('#'));
+    const auto target = parts.rest.substr(0, parts.rest.find('#'));
+    out.target = (parts.path.empty() ? "/" : "") + std::string(target);
 
-    const auto end = text.find_first_of("/?");
-    auto authority = text.substr(0, end);
-    const auto target = end == std::string_view::npos ? std::string_view{} : text.substr(end);
-    out.target = target.empty() || target.front() != '/' ? "/" + std::string(target) : std::string(target);
-
-    if (authority.find('@') != std::string_view::npos)
+    if (parts.authority != parts.host_and_port)
         return bad("a user name in it");
-    std::string_view port;
-    if (!authority.empty() && authority.front() == '[') {
-        const auto close = authority.find(']');
-        if (close == std::string_view::npos)
-            return bad("an open bracket");
-        out.host = authority.substr(1, close - 1);
-        authority.remove_prefix(close + 1);
-        if (!authority.empty() && authority.front() != ':')
-            return bad("no port after the bracket");
-        port = authority.empty() ? authority : authority.substr(1);
-    }
-    else {
-        const auto separator = authority.find(':');
-        out.host = authority.substr(0, separator);
-        if (separator != std::string_view::npos)
-            port = authority.substr(separator + 1);
-    }
+    const bool has_brackets = parts.host.starts_with('[') && parts.host.ends_with(']');
+    out.host = has_brackets ? parts.host.substr(1, parts.host.size() - 2) : parts.host;
+    const auto port = parts.port;
     if (out.host.empty() || out.host.size() > 253 ||
         !std::all_of(out.host.begin(), out.host.end(),
             [](unsigned char c) { return std::isalnum(c) || c == '.' || c == '-' || c == '_' || c == ':'; }))

@@ -1,6 +1,7 @@
 #include "coursegate/input/link.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 
 #include <utf8proc.h>
 
@@ -99,16 +100,13 @@ bool is_host_and_port(std::string_view text)
 
 bool is_honest_link(std::string_view link)
 {
-    const auto mark = link.find("://");
-    if (mark == link.npos)
-        return false;
-    if (const auto scheme = base::lowered(link.substr(0, mark)); scheme != "https" && scheme != "http")
+    const auto url = base::split_url(link);
+    if (const auto scheme = base::lowered(url.scheme); scheme != "https" && scheme != "http")
         return false;
     const auto characters = characters_of(link);
     if (!characters || std::ranges::any_of(*characters, hides_something))
         return false;
-    const auto rest = link.substr(mark + 3);
-    return is_host_and_port(rest.substr(0, rest.find_first_of("/?#")));
+    return is_host_and_port(url.authority);
 }
 
 } // namespace coursegate::input

@@ -1,5 +1,6 @@
 #include "coursegate/mail/mail.hpp"
 
+#include "coursegate/base/url.hpp"
 #include "coursegate/base/words.hpp"
 
 #include <curl/curl.h>
@@ -40,12 +41,9 @@ std::size_t read_more(char* to, std::size_t size, std::size_t count, void* from)
 // Mail to a server on this machine needs no encryption.
 bool is_loopback(std::string_view url)
 {
-    auto host = url.substr(std::min(url.find("://") + 3, url.size()));
-    host = host.substr(0, host.find('/'));
-    if (const auto at = host.rfind('@'); at != host.npos)
-        host.remove_prefix(at + 1);
-    return host == "localhost" || host.starts_with("localhost:") || host.starts_with("127.") ||
-           host.starts_with("[::1]");
+    const auto host = base::split_url(url).host;
+    const bool is_ipv4 = host.find_first_not_of("0123456789.") == host.npos;
+    return host == "localhost" || host == "[::1]" || (is_ipv4 && host.starts_with("127."));
 }
 
 result result_of(CURLcode rc, long code, bool has_begun)

@@ -4,6 +4,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -170,15 +171,13 @@ json redactor::parameters(std::string_view encoded)
 json redactor::describe(const http::finished_call& call)
 {
     const auto& request = call.request;
-    std::string_view target = request.url;
-    target.remove_prefix(std::min(target.size(), target.find('/', target.find("//") + 2)));
-    const auto query = target.find('?');
+    const auto url = base::split_url(request.url);
 
     json out;
     out["method"] = request.method;
-    out["path"] = path_template(target.substr(0, query));
-    if (query != target.npos)
-        out["query"] = parameters(target.substr(query + 1));
+    out["path"] = path_template(url.path);
+    if (!url.query.empty())
+        out["query"] = parameters(url.query);
     if (!request.body.empty())
         out["request"] = request.body.starts_with('{') ? body(request.body) : parameters(request.body);
     out["milliseconds"] = call.duration.count();

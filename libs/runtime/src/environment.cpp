@@ -1,6 +1,7 @@
 #include "coursegate/runtime/environment.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/log/log.hpp"
 #include "process.hpp"
 
@@ -48,32 +49,25 @@ std::optional<Number> parse_number(const std::string& text)
 // Why `text` is not an address this project can call; empty when it is one.
 std::string fault_of_url(std::string_view text)
 {
-    for (const auto scheme : {std::string_view("http://"), std::string_view("https://")}) {
-        if (!text.starts_with(scheme))
-            continue;
-        const auto rest = text.substr(scheme.size());
-        const auto authority = rest.substr(0, rest.find('/'));
-        if (std::any_of(rest.begin(), rest.end(), [](unsigned char c) { return c <= ' ' || c == 0x7f; }))
-            return "contains a space or a control character";
-        if (rest.find_first_of("?#") != std::string_view::npos)
-            return "must not have a query or a fragment";
-        if (authority.find('@') != std::string_view::npos)
-            return "must not carry a user or a password";
-        // An IPv6 address is in brackets and has colons of its own.
-        const auto after_host = authority.starts_with('[') ? authority.find(']') : 0;
-        if (after_host == std::string_view::npos)
-            return "has a host that does not end";
-        const auto colon = authority.find(':', after_host);
-        if (authority.empty() || colon == 0)
-            return "has no host";
-        if (colon != std::string_view::npos) {
-            const auto port = parse_number<int>(std::string(authority.substr(colon + 1)));
-            if (!port || *port < 1 || *port > 65535)
-                return "has a port that is not between 1 and 65535";
-        }
-        return {};
+    const auto url = base::split_url(text);
+    if (url.scheme != "http" && url.scheme != "https")
+        return "must begin with http:// or https://";
+    if (std::ranges::any_of(text, [](unsigned char c) { return c <= ' ' || c == 0x7f; }))
+        return "contains a space or a control character";
+    if (url.rest != url.path)
+        return "must not have a query or a fragment";
+    if (url.authority != url.host_and_port)
+        return "must not carry a user or a password";
+    if (url.host.starts_with('[') && !url.host.ends_with(']'))
+        return "has a host that does not end";
+    if (url.host.empty())
+        return "has no host";
+    if (url.host != url.host_and_port) {
+        const auto port = parse_number<int>(std::string(url.port));
+        if (!port || *port < 1 || *port > 65535)
+            return "has a port that is not between 1 and 65535";
     }
-    return "must begin with http:// or https://";
+    return {};
 }
 
 } // namespace

@@ -1,5 +1,7 @@
 #include "coursegate/runtime/mail_settings.hpp"
 
+#include "coursegate/base/url.hpp"
+
 namespace coursegate::runtime {
 
 std::optional<mail::settings> read_mail(
@@ -16,9 +18,8 @@ std::optional<mail::settings> read_mail(
             env.fault("SMTP_URL is missing: MAIL_FROM alone sends nothing");
         return std::nullopt;
     }
-    const auto& url = out.url.expose();
-    if (const auto host = url.find("://") + 3;
-        (!url.starts_with("smtp://") && !url.starts_with("smtps://")) || host == url.size())
+    const auto url = base::split_url(out.url.expose());
+    if ((url.scheme != "smtp" && url.scheme != "smtps") || url.host.empty())
         env.fault("SMTP_URL: smtp:// or smtps:// and a host");
     if (out.from.find('@') == std::string::npos || out.from.find_first_of(" \r\n") != std::string::npos)
         env.fault("MAIL_FROM: an e-mail address is expected: letters need a sender");

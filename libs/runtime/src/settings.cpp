@@ -2,6 +2,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/db/url.hpp"
 #include "coursegate/log/log.hpp"
 
@@ -32,16 +33,7 @@ std::string new_instance_name()
 // without the rest of the address.
 std::string_view password_of(std::string_view url)
 {
-    const auto scheme = url.find("://");
-    if (scheme == std::string_view::npos)
-        return {};
-    const auto rest = url.substr(scheme + 3);
-    const auto authority = rest.substr(0, rest.find_first_of("/?#"));
-    const auto at = authority.rfind('@');
-    const auto colon = authority.find(':');
-    if (at == std::string_view::npos || colon == std::string_view::npos || colon > at)
-        return {};
-    return authority.substr(colon + 1, at - colon - 1);
+    return base::split_connection_url(url).password;
 }
 
 bool is_broker_name(std::string_view text)

@@ -9,15 +9,6 @@
 namespace coursegate::site {
 namespace {
 
-std::string url_base64(std::string_view bytes)
-{
-    auto text = base::to_base64(bytes);
-    std::replace(text.begin(), text.end(), '+', '-');
-    std::replace(text.begin(), text.end(), '/', '_');
-    text.erase(text.find_last_not_of('=') + 1);
-    return text;
-}
-
 // No part contains a line break, so the concatenation is unambiguous.
 std::string signature_of(const base::secret& token, std::string_view said, const signed_request& r)
 {
@@ -159,9 +150,9 @@ std::string sign_caller(
     all["address"] = c.address;
     all["request_id"] = c.request_id;
     // A member and no part of signature_of(), so that the daemons of the previous version accept the signature.
-    all["headers"] = url_base64(base::sha256(r.headers));
-    const auto said = url_base64(all.dump());
-    return said + "." + url_base64(signature_of(token, said, r));
+    all["headers"] = base::to_base64url(base::sha256(r.headers));
+    const auto said = base::to_base64url(all.dump());
+    return said + "." + base::to_base64url(signature_of(token, said, r));
 }
 
 std::optional<caller> read_caller(
@@ -171,7 +162,8 @@ std::optional<caller> read_caller(
     if (dot == header.npos || token.empty())
         return std::nullopt;
     const auto said = header.substr(0, dot);
-    if (!base::equal_in_constant_time(header.substr(dot + 1), url_base64(signature_of(token, said, r))))
+    if (!base::equal_in_constant_time(
+            header.substr(dot + 1), base::to_base64url(signature_of(token, said, r))))
         return std::nullopt;
     // The signature proves that the gateway wrote this, but a gateway of another version may omit a field.
     try {
@@ -179,7 +171,7 @@ std::optional<caller> read_caller(
         const auto at = time_of(all.at("at").get<std::int64_t>());
         if (now - at > caller_lasts || at - now > caller_lasts)
             return std::nullopt;
-        if (all.at("headers").get<std::string>() != url_base64(base::sha256(r.headers)))
+        if (all.at("headers").get<std::string>() != base::to_base64url(base::sha256(r.headers)))
             return std::nullopt;
         caller out;
         out.signed_at = at;

@@ -359,12 +359,7 @@ std::string language_of_answer(
 
 std::string cursor_after(const base::uuid& last)
 {
-    auto text = base::to_base64(std::string(last.bytes.begin(), last.bytes.end()));
-    // The URL form: it goes back in a query string.
-    std::replace(text.begin(), text.end(), '+', '-');
-    std::replace(text.begin(), text.end(), '/', '_');
-    text.erase(text.find_last_not_of('=') + 1);
-    return text;
+    return base::to_base64url(std::string(last.bytes.begin(), last.bytes.end()));
 }
 
 std::int64_t path_id(const http::request& request, const char* name)

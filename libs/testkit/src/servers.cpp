@@ -1,5 +1,7 @@
 #include "servers.hpp"
 
+#include "coursegate/base/url.hpp"
+
 #include <cstdio>
 #include <cstdlib>
 
@@ -19,13 +21,8 @@ std::string shown(const char* variable)
     const char* value = std::getenv(variable);
     if (value == nullptr || *value == '\0')
         return "not set";
-    std::string url = value;
-    const auto scheme = url.find("://");
-    if (scheme == std::string::npos)
-        return "set";
-    const auto at = url.find('@', scheme);
-    url = url.substr(at == std::string::npos ? scheme + 3 : at + 1);
-    return url.substr(0, url.find('?'));
+    const auto url = base::split_connection_url(value);
+    return url.scheme.empty() ? "set" : std::string(url.host_and_port).append(url.path);
 }
 
 } // namespace coursegate::testkit

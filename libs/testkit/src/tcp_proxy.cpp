@@ -1,5 +1,7 @@
 #include "coursegate/testkit/tcp_proxy.hpp"
 
+#include "coursegate/base/url.hpp"
+
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/connect.hpp>
 #include <boost/asio/detached.hpp>
@@ -37,19 +39,16 @@ struct authority
 
 authority find_authority(const std::string& url)
 {
-    const auto scheme = url.find("://");
-    if (scheme == std::string::npos)
+    const auto parts = base::split_connection_url(url);
+    const auto name = parts.scheme;
+    if (name.empty())
         throw std::runtime_error("not a URL");
     authority out;
-    out.end = std::min(url.find_first_of("/?", scheme + 3), url.size());
-    const auto at = url.rfind('@', out.end);
-    out.begin = at == std::string::npos || at < scheme ? scheme + 3 : at + 1;
-    const auto place = url.substr(out.begin, out.end - out.begin);
-    const auto colon = place.rfind(':');
-    const auto name = url.substr(0, scheme);
-    out.host = place.substr(0, colon);
-    if (colon != std::string::npos)
-        out.port = std::stoi(place.substr(colon + 1));
+    out.end = parts.root.size();
+    out.begin = out.end - parts.host_and_port.size();
+    out.host = parts.host;
+    if (!parts.port.empty())
+        out.port = std::stoi(std::string(parts.port));
     else
         out.port = name.starts_with("postgres") ? 5432
                    : name == "amqp"             ? 5672

@@ -1,6 +1,7 @@
 #include "domain/new_settings.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/url.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -48,13 +49,11 @@ std::string with_login(std::string_view url, std::string_view user, std::string_
         const auto end = std::min(url.find(','), url.size());
         const auto one = url.substr(0, end);
         url.remove_prefix(std::min(end + 1, url.size()));
-        const auto scheme = std::min(one.find("://"), one.size());
-        const auto host = std::min(scheme + 3, one.size());
-        const auto at = one.substr(0, one.find_first_of("/?", host)).rfind('@');
+        const auto parts = base::split_connection_url(one);
         out += (out.empty() ? "" : ",");
-        out += one.substr(0, host);
+        out += one.substr(0, parts.root.size() - parts.authority.size());
         out.append(user).append(":").append(password).append("@");
-        out += one.substr(at == one.npos ? host : at + 1);
+        out.append(parts.host_and_port).append(parts.rest);
     }
     return out;
 }
@@ -69,11 +68,8 @@ void move_server(setting_values& all, const std::string& name, const std::string
         if (!other.starts_with(daemons) || other.ends_with("_FILE") || hosts_in(value) != hosts_in(before))
             continue;
         const std::string_view one = std::string_view(value).substr(0, value.find(','));
-        const auto user = std::min(one.find("://"), one.size() - std::min<std::size_t>(one.size(), 3)) + 3;
-        const auto at = one.substr(0, one.find_first_of("/?", user)).rfind('@');
-        const auto colon = one.find(':', user);
-        if (at != one.npos && colon < at)
-            value = with_login(url, one.substr(user, colon - user), one.substr(colon + 1, at - colon - 1));
+        if (const auto parts = base::split_connection_url(one); !parts.password.empty())
+            value = with_login(url, parts.user, parts.password);
     }
 }
 

@@ -1,5 +1,7 @@
 #include "domain/address.hpp"
 
+#include "coursegate/base/text.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/base/words.hpp"
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/input/link.hpp"
@@ -59,22 +61,15 @@ std::vector<std::string> steps_of(std::string_view path)
 std::optional<web_address> read_address(std::string_view text)
 {
     web_address out;
-    out.scheme = "https";
-    if (const auto at = text.find("://"); at != text.npos) {
-        out.scheme = text.substr(0, at);
-        std::transform(out.scheme.begin(), out.scheme.end(), out.scheme.begin(),
-            [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-        text.remove_prefix(at + 3);
-    }
-    if (!input::is_honest_link(out.scheme + "://" + std::string(text)))
+    const auto url = base::split_url(text);
+    const bool has_scheme = url.root != url.authority;
+    if (!input::is_honest_link((has_scheme ? "" : "https://") + std::string(text)))
         return std::nullopt;
-    const auto host_ends = std::min(text.find_first_of("/?#"), text.size());
-    out.host = text.substr(0, host_ends);
-    std::transform(out.host.begin(), out.host.end(), out.host.begin(),
-        [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    out.scheme = has_scheme ? base::lowered(url.scheme) : "https";
+    out.host = base::lowered(url.authority);
     if (!is_host(out.host))
         return std::nullopt;
-    out.rest = text.substr(host_ends);
+    out.rest = url.rest;
     if (std::any_of(out.rest.begin(), out.rest.end(), [](unsigned char c) {
             return c <= ' ' || c == 0x7f || c == '"' || c == '<' || c == '>' || c == '\\';
         }))

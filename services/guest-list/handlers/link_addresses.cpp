@@ -16,10 +16,7 @@ std::string link_addresses::token_of(const invitation_ref& to) const
 {
     const std::string id(to.id.bytes.begin(), to.id.bytes.end());
     const auto signature = keys.hmac(to.is_personal ? "invited_guest" : "guest_link", id);
-    auto out = base::to_base64(id + signature.substr(0, signature_bytes));
-    std::ranges::replace(out, '+', '-');
-    std::ranges::replace(out, '/', '_');
-    return out;
+    return base::to_base64url(id + signature.substr(0, signature_bytes));
 }
 
 std::optional<invitation_ref> link_addresses::read(std::string_view token) const

@@ -1,5 +1,6 @@
 #include "handlers/context.hpp"
 
+#include "coursegate/base/url.hpp"
 #include "coursegate/runtime/environment.hpp"
 
 namespace coursegate::stage {
@@ -8,11 +9,7 @@ namespace {
 // "https://school.example:8443/x" gives "school.example".
 std::string host_of_site(const std::string& url)
 {
-    const auto begin = url.find("://");
-    if (begin == std::string::npos)
-        return {};
-    const auto rest = url.substr(begin + 3);
-    return rest.substr(0, rest.starts_with('[') ? rest.find(']') + 1 : rest.find_first_of(":/"));
+    return std::string(base::split_url(url).host);
 }
 
 void read_relay_settings(runtime::environment& env, stage_settings& s)

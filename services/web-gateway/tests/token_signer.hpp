@@ -3,6 +3,8 @@
 
 #include "domain/sign_in/oidc.hpp"
 
+#include "coursegate/base/encoding.hpp"
+
 #include <nlohmann/json.hpp>
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
@@ -37,8 +39,8 @@ public:
         EVP_PKEY_get_octet_string_param(key_.get(), OSSL_PKEY_PARAM_PUB_KEY, point, sizeof point, &size);
         const std::string both(reinterpret_cast<char*>(point) + 1, 64);
         out["crv"] = "P-256";
-        out["x"] = to_base64url(both.substr(0, 32));
-        out["y"] = to_base64url(both.substr(32));
+        out["x"] = base::to_base64url(both.substr(0, 32));
+        out["y"] = base::to_base64url(both.substr(32));
         return out;
     }
 
@@ -48,8 +50,8 @@ public:
             head["alg"] = is_rsa_ ? "RS256" : "ES256";
         if (!head.contains("kid"))
             head["kid"] = kid_;
-        const auto text = to_base64url(head.dump()) + "." + to_base64url(claims.dump());
-        return text + "." + to_base64url(signature(text));
+        const auto text = base::to_base64url(head.dump()) + "." + base::to_base64url(claims.dump());
+        return text + "." + base::to_base64url(signature(text));
     }
 
     std::string signature(const std::string& text) const
@@ -80,7 +82,7 @@ private:
         std::string bytes(static_cast<std::size_t>(BN_num_bytes(n)), '\0');
         BN_bn2bin(n, reinterpret_cast<unsigned char*>(bytes.data()));
         BN_free(n);
-        return to_base64url(bytes);
+        return base::to_base64url(bytes);
     }
 
     std::string kid_;

@@ -4,6 +4,7 @@
 
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/input/link.hpp"
 #include "coursegate/site/input.hpp"
 
@@ -15,12 +16,6 @@ namespace {
 constexpr std::size_t longest_url = 1000;
 constexpr std::string_view secret_prefix = "whsec_";
 constexpr base::backoff::limits pauses{std::chrono::seconds(5), std::chrono::hours(4)};
-
-std::string_view host_in(std::string_view url)
-{
-    url.remove_prefix(std::min(url.find("://") + 3, url.size()));
-    return url.substr(0, url.find_first_of("/?#"));
-}
 
 } // namespace
 
@@ -47,7 +42,7 @@ std::set<std::string> checked_webhook_types(std::set<std::string> types, const s
 
 std::string webhook_host(std::string_view url)
 {
-    return std::string(url.substr(0, url.find("://") + 3)) + std::string(host_in(url));
+    return std::string(base::split_url(url).root);
 }
 
 right right_for(std::string_view type)

@@ -1,5 +1,7 @@
 #include "domain/tickets/code.hpp"
 
+#include "coursegate/base/url.hpp"
+
 #include <algorithm>
 
 namespace coursegate::box_office {
@@ -81,7 +83,7 @@ std::optional<code_facts> read_code(std::string_view code)
 
 std::string code_address(std::string site_url, std::string_view code)
 {
-    const auto path = std::min(site_url.find('/', site_url.find("//") + 2), site_url.size());
+    const auto path = base::split_url(site_url).root.size();
     for (std::size_t i = 0; i < path; ++i)
         site_url[i] = ascii_capital(site_url[i]);
     return site_url + "/T/" + std::string(code);

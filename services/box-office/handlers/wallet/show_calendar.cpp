@@ -3,6 +3,7 @@
 #include "storage/wallet/wallet.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/url.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
@@ -45,7 +46,7 @@ async::task<http::response> calendar_link_form(const context& d, http::request& 
     const auto address = co_await d.db.transact(change);
     if (address.empty())
         co_return http::response::redirect("/tickets");
-    const auto webcal = "webcal" + address.substr(address.find("://"));
+    const auto webcal = "webcal" + address.substr(base::split_url(address).scheme.size());
     const nlohmann::json data{{"address", address}, {"webcal", webcal},
         {"in_app", who.shown.signed_in_by == "mini_app"},
         {"google", "https://calendar.google.com/calendar/render?cid=" + base::percent_encode(webcal)}};

@@ -59,15 +59,6 @@ std::string as_query(const fields& f)
     return out;
 }
 
-std::string base64url(std::string_view bytes)
-{
-    auto out = base::to_base64(bytes);
-    out.erase(std::min(out.find('='), out.size()));
-    std::ranges::replace(out, '+', '-');
-    std::ranges::replace(out, '/', '_');
-    return out;
-}
-
 std::string seconds(base::time_point t)
 {
     return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(t.time_since_epoch()).count());
@@ -93,11 +84,11 @@ std::string signed_init_data(const telegram::account& person, const telegram::bo
     nlohmann::ordered_json user{{"id", person.id}, {"first_name", person.first_name},
         {"last_name", person.last_name}, {"username", person.username}, {"language_code", person.language},
         {"allows_write_to_pm", true}};
-    fields f{{"auth_date", seconds(now)}, {"query_id", "AAH" + base64url(base::random_bytes(15))},
+    fields f{{"auth_date", seconds(now)}, {"query_id", "AAH" + base::to_base64url(base::random_bytes(15))},
         {"user", user.dump()}};
     if (!start_param.empty())
         f["start_param"] = start_param;
-    f["signature"] = base64url(ed25519(std::to_string(b.id) + ":WebAppData\n" + lines(f)));
+    f["signature"] = base::to_base64url(ed25519(std::to_string(b.id) + ":WebAppData\n" + lines(f)));
     const auto secret = base::hmac_sha256("WebAppData", b.token);
     f["hash"] = base::to_hex(base::hmac_sha256(secret, lines(f)));
     return as_query(f);
@@ -114,7 +105,7 @@ std::string signed_login_url(
 
 std::string signed_auth_result(const telegram::account& person, const telegram::bot& b, base::time_point now)
 {
-    return base64url(nlohmann::json(signed_login(person, b, now)).dump(-1, ' ', true));
+    return base::to_base64url(nlohmann::json(signed_login(person, b, now)).dump(-1, ' ', true));
 }
 
 std::string signature_public_key()

@@ -23,14 +23,6 @@ namespace {
 
 using texts::say;
 
-std::string token_half(std::string_view sixteen_bytes)
-{
-    auto text = base::to_base64(sixteen_bytes).substr(0, 22);
-    std::replace(text.begin(), text.end(), '+', '-');
-    std::replace(text.begin(), text.end(), '/', '_');
-    return text;
-}
-
 std::string sentence_of_verdict(const site::page_words& words, const token_verdict& v)
 {
     const auto device = v.other_device.value_or("");
@@ -141,12 +133,12 @@ async::task<http::response> take_over_for_page(const context& d, http::request& 
 // knows only MD5. The checksum admits nobody: the row in `viewings` does.
 std::string new_viewer_token(const context& d, const base::uuid& show_id)
 {
-    const auto random = token_half(base::random_bytes(16));
+    const auto random = base::to_base64url(base::random_bytes(16));
     const auto text = random + base::to_string(show_id) + " " + d.settings.media_token.expose();
     std::array<unsigned char, 16> sum{};
     if (EVP_Digest(text.data(), text.size(), sum.data(), nullptr, EVP_md5(), nullptr) != 1)
         throw std::runtime_error("OpenSSL has no MD5");
-    return random + token_half(std::string(sum.begin(), sum.end()));
+    return random + base::to_base64url(std::string(sum.begin(), sum.end()));
 }
 
 void add_gate_data(db::transaction& tx, const context& d, const stream& s, const visitor& who,

@@ -19,18 +19,9 @@ bool is_issuer(const std::string& said, const std::string& wanted)
 
 } // namespace
 
-std::string to_base64url(std::string_view bytes)
-{
-    auto out = base::to_base64(bytes);
-    std::replace(out.begin(), out.end(), '+', '-');
-    std::replace(out.begin(), out.end(), '/', '_');
-    out.erase(out.find_last_not_of('=') + 1);
-    return out;
-}
-
 std::string code_challenge_of(std::string_view verifier)
 {
-    return to_base64url(base::sha256(verifier));
+    return base::to_base64url(base::sha256(verifier));
 }
 
 bool is_signature_known(std::string_view alg)

@@ -14,9 +14,6 @@ namespace coursegate::web_gateway {
 
 // ---- What goes out (RFC 7636, RFC 6749 §10.12) ----
 
-// RFC 4648 §5 without padding: safe in a URL.
-std::string to_base64url(std::string_view bytes);
-
 // S256.
 std::string code_challenge_of(std::string_view verifier);
 

@@ -1,5 +1,7 @@
 #include "handlers/boundary/site_addresses.hpp"
 
+#include "coursegate/base/url.hpp"
+
 namespace coursegate::web_gateway {
 
 std::string site_addresses::page_to_link_stepik() const
@@ -15,8 +17,7 @@ std::string site_addresses::video_policy() const
 
 std::string origin_of(const std::string& url)
 {
-    const auto host = url.find("://");
-    return url.substr(0, host == url.npos ? url.npos : url.find('/', host + 3));
+    return std::string(base::split_url(url).root);
 }
 
 std::string path_of_lesson_link(std::int64_t course_id, std::int64_t lesson_id)

@@ -139,17 +139,17 @@ std::optional<std::string> attempt_that_came_back(const gateway& g, const http::
 
 std::string state_of(const gateway& g, const std::string& cookie)
 {
-    return to_base64url(g.keys.hmac("sign_in_state", cookie));
+    return base::to_base64url(g.keys.hmac("sign_in_state", cookie));
 }
 
 std::string nonce_of(const gateway& g, const std::string& cookie)
 {
-    return to_base64url(g.keys.hmac("sign_in_nonce", cookie));
+    return base::to_base64url(g.keys.hmac("sign_in_nonce", cookie));
 }
 
 std::string verifier_of(const gateway& g, const std::string& cookie)
 {
-    return to_base64url(g.keys.hmac("sign_in_verifier", cookie));
+    return base::to_base64url(g.keys.hmac("sign_in_verifier", cookie));
 }
 
 bool leads_to_widget(const gateway& g, identity_provider w)

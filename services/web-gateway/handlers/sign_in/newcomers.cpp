@@ -2,8 +2,10 @@
 
 #include "handlers/boundary/site_addresses.hpp"
 
+#include "coursegate/base/url.hpp"
+#include "coursegate/slices/modules.hpp"
+#include "coursegate/slices/page_roles.hpp"
 #include "coursegate/slices/routes.hpp"
-#include "coursegate/slices/slices.hpp"
 
 #include <boost/asio/ip/address.hpp>
 
@@ -13,7 +15,8 @@ namespace coursegate::web_gateway {
 
 bool is_invitation_page(std::string_view path)
 {
-    return path.starts_with("/invit");
+    return path.starts_with("/invitation-to-team/") ||
+           slices::role_of_page(path) == slices::page_role::invitations;
 }
 
 bool is_for_strangers(const std::string& next)
@@ -23,16 +26,13 @@ bool is_for_strangers(const std::string& next)
         return r.method == "GET" && r.open_to == slices::audience::anybody && slices::meet(r.path, path);
     };
     return is_invitation_page(path) || path == "/help/ask" ||
-           std::ranges::any_of(
-               slices::all(), [&](const slices::slice& s) { return std::ranges::any_of(s.routes, fits); });
+           std::ranges::any_of(slices::enabled(),
+               [&](const slices::slice& s) { return std::ranges::any_of(s.routes, fits); });
 }
 
 std::string mail_domain_of(const std::string& site)
 {
-    const auto origin = origin_of(site);
-    const auto scheme = origin.find("://");
-    const auto from = scheme == origin.npos ? 0 : scheme + 3;
-    const auto host = origin.substr(from, origin.find(':', from) - from);
+    const std::string host(base::split_url(site).host);
     boost::system::error_code no_address;
     boost::asio::ip::make_address(host, no_address);
     return no_address && host.find('.') != host.npos ? host : "students.invalid";

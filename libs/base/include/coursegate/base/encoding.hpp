@@ -9,8 +9,9 @@
 
 namespace coursegate::base {
 
-std::string to_hex(std::string_view bytes);    // lower case
-std::string to_base64(std::string_view bytes); // RFC 4648 §4, padded
+std::string to_hex(std::string_view bytes);       // lower case
+std::string to_base64(std::string_view bytes);    // RFC 4648 §4, padded
+std::string to_base64url(std::string_view bytes); // RFC 4648 §5, not padded
 // Accepts §4 and §5 (url), padded or not; errc::malformed.
 result<std::string> from_base64(std::string_view text);
 std::string percent_encode(std::string_view text); // everything but RFC 3986 unreserved characters
