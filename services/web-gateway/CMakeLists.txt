@@ -25,5 +25,5 @@ coursegate_service(web-gateway
   LIBS coursegate_runtime coursegate_http coursegate_db coursegate_outbox coursegate_events coursegate_amqp
     coursegate_site coursegate_slices coursegate_faults coursegate_courses coursegate_images coursegate_stepik coursegate_texts coursegate_input coursegate_mail
     coursegate_boomstream coursegate_probe coursegate_log coursegate_metrics nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::sodium
-    ${oath}
+    coursegate_jose ${oath}
   ASSETS ${openapi} ${daemon_assets} ${built_assets})

@@ -14,8 +14,8 @@ find_library(phonenumber libphonenumber.so.8 REQUIRED)
 set(top ${CMAKE_CURRENT_SOURCE_DIR}/../..)
 set(gateway ${top}/services/web-gateway)
 # What the targets call, and what that calls: where one is missing, the linker says so.
-set(parsers ${gateway}/clients/id_token.cpp)
-foreach(name clock encoding error secret uuid)
+set(parsers ${gateway}/clients/id_token.cpp ${top}/libs/jose/src/jws.cpp)
+foreach(name clock encoding error secret url uuid)
   list(APPEND parsers ${top}/libs/base/src/${name}.cpp)
 endforeach()
 foreach(name address characters cleaned code email encoding number phone sentence table)
@@ -41,8 +41,8 @@ add_library(parsers STATIC ${parsers})
 target_compile_options(parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
 target_include_directories(parsers PUBLIC ${gateway} ${top}/libs/http/src ${top}/libs/http/include ${top}/libs/base/include
   ${top}/libs/async/include ${top}/libs/log/include ${top}/libs/courses/include ${top}/libs/input/include ${top}/libs/texts/include
-  ${top}/libs/site/include ${top}/services/rewards ${top}/services/box-office ${top}/services/stage ${top}/services/publisher)
-target_link_libraries(parsers PUBLIC OpenSSL::Crypto Boost::headers fmt::fmt utf8proc idn2 ${phonenumber} protobuf)
+  ${top}/libs/jose/include ${top}/libs/site/include ${top}/services/rewards ${top}/services/box-office ${top}/services/stage ${top}/services/publisher)
+target_link_libraries(parsers PUBLIC OpenSSL::Crypto Boost::headers fmt::fmt cjose utf8proc idn2 ${phonenumber} protobuf)
 # Reading these was most of what each of thirty small files took.
 target_precompile_headers(parsers PRIVATE <fmt/format.h> <boost/system/result.hpp> <algorithm> <chrono> <functional> <map> <memory>
   <optional> <set> <string> <string_view> <vector>)

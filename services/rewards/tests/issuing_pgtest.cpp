@@ -269,7 +269,7 @@ TEST_CASE("a certificate is corrected, signed anew, joined and erased, each with
 
     // A new key changes no paper. After a theft every paper is signed anew, and the thief's own never held.
     const auto stolen = s.in([&](db::transaction& tx) { return current_signing_key(tx, s.keys); });
-    CHECK(s.verdict(stolen.key.sign("any", split_jws(third.jws)->payload + " ")) == "forged");
+    CHECK(s.verdict(stolen.key.sign("any", jose::split_jws(third.jws)->payload + " ")) == "forged");
     const auto new_key = [&](const site::visitor& who, const std::string& is_stolen) {
         const auto made =
             s.gateway.call(who, "POST", "/v1/certificate-keys", R"({"stolen":)" + is_stolen + "}");
@@ -285,7 +285,7 @@ TEST_CASE("a certificate is corrected, signed anew, joined and erased, each with
     CHECK(s.verdict(third.jws) == "replaced");
     const auto anew = s.gateway.get(s.stranger(), file).text;
     CHECK(s.verdict(anew) == "genuine");
-    CHECK(split_jws(anew)->header.find("/keys/3") != std::string::npos);
+    CHECK(jose::split_jws(anew)->header.find("/keys/3") != std::string::npos);
     CHECK(s.told(anna) == "ready");
 
     s.end_account(anna, s.quoted(twin.user_id));

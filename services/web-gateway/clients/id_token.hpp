@@ -1,12 +1,12 @@
-// Reading an id_token (a JWT, RFC 7519) and the keys it is signed with (a JWK set, RFC 7517), with OpenSSL.
+// Reading an id_token (a JWT, RFC 7519) and the keys it is signed with (a JWK set, RFC 7517).
 #pragma once
 
 #include "domain/sign_in/oidc.hpp"
 
 #include "coursegate/base/result.hpp"
+#include "coursegate/jose/jws.hpp"
 
 #include <map>
-#include <memory>
 #include <string>
 #include <string_view>
 
@@ -40,8 +40,7 @@ public:
     base::result<id_token_claims> verified(std::string_view token) const;
 
 private:
-    struct key;
-    std::map<std::string, std::shared_ptr<const key>> keys_; // by kid
+    std::map<std::string, jose::key> keys_; // by kid
 };
 
 } // namespace coursegate::web_gateway

@@ -134,12 +134,13 @@ TEST_CASE("a token that proves nothing is refused")
     const auto signature = good.substr(good.rfind('.') + 1);
 
     CHECK(verdict(keys, rsa().token(claims, {{"alg", "none"}})) == not_genuine);
-    const auto unsigned_head = to_base64url(R"({"alg":"none","kid":"rsa-1"})");
+    const auto unsigned_head = base::to_base64url(R"({"alg":"none","kid":"rsa-1"})");
     CHECK(verdict(keys, unsigned_head + "." + body + ".") == not_genuine);
     // An HMAC with the public key, which everybody has.
-    const auto hs_text = to_base64url(R"({"alg":"HS256","kid":"rsa-1"})") + "." + body;
+    const auto hs_text = base::to_base64url(R"({"alg":"HS256","kid":"rsa-1"})") + "." + body;
     const auto modulus = *base::from_base64(rsa().jwk()["n"].get<std::string>());
-    CHECK(verdict(keys, hs_text + "." + to_base64url(base::hmac_sha256(modulus, hs_text))) == not_genuine);
+    CHECK(verdict(keys, hs_text + "." + base::to_base64url(base::hmac_sha256(modulus, hs_text))) ==
+          not_genuine);
     CHECK(verdict(keys, rsa().token(claims, {{"alg", "RS512"}})) == not_genuine);
     // Each key makes one kind of signature.
     CHECK(verdict(keys, rsa().token(claims, {{"alg", "ES256"}})) == not_genuine);
@@ -151,13 +152,42 @@ TEST_CASE("a token that proves nothing is refused")
     CHECK(verdict(keys, stranger.token(claims)) == not_genuine);
 
     const auto head = good.substr(0, good.find('.'));
-    CHECK(verdict(keys, head + "." + to_base64url(R"({"sub":"boris"})") + "." + signature) == not_genuine);
+    CHECK(verdict(keys, head + "." + base::to_base64url(R"({"sub":"boris"})") + "." + signature) ==
+          not_genuine);
     CHECK(verdict(keys, head + "." + body + "." + signature.substr(4)) == not_genuine);
     for (const auto& broken : {std::string(), std::string("a"), head + "." + body, good + ".x",
              head + ".." + signature, head + ".!." + signature,
-             to_base64url("[]") + "." + body + "." + signature, good + std::string(20'000, 'a')})
+             base::to_base64url("[]") + "." + body + "." + signature, good + std::string(20'000, 'a')})
     {
         CHECK(verdict(keys, broken) != "(accepted)");
+    }
+}
+
+TEST_CASE("an RSA key has 2,048 to 8,192 bits", "[jose]")
+{
+    const auto is_accepted = [](const std::string& modulus) {
+        auto jwk = rsa().jwk();
+        jwk["n"] = base::to_base64url(modulus);
+        return set_of({jwk, ec().jwk()}).size() == 2;
+    };
+    const auto ones = [](std::size_t bytes) { return std::string(bytes, '\xFF'); };
+    CHECK(is_accepted(ones(256)));
+    CHECK(is_accepted(ones(1024)));
+    CHECK_FALSE(is_accepted(ones(128)));
+    CHECK_FALSE(is_accepted(std::string(128, '\0') + ones(128)));
+    CHECK_FALSE(is_accepted("\x7F" + ones(255)));
+    CHECK_FALSE(is_accepted(ones(1025)));
+}
+
+TEST_CASE("a signature with an appended byte or with padding is refused", "[jose]")
+{
+    const auto keys = set_of({rsa().jwk(), ec().jwk()});
+    for (const auto* signer : {&rsa(), &ec()}) {
+        const auto good = signer->token({{"sub", "anna"}});
+        REQUIRE(verdict(keys, good) == "(accepted)");
+        const auto longer = base::to_base64url(jose::split_jws(good)->signature + "x");
+        CHECK(verdict(keys, good.substr(0, good.rfind('.') + 1) + longer) == not_genuine);
+        CHECK(verdict(keys, good + "==") != "(accepted)");
     }
 }
 
@@ -174,7 +204,7 @@ TEST_CASE("keys that are not understood are skipped, and the others hold")
     other_alg["alg"] = "PS256";
     other_alg["kid"] = "ps";
     auto no_point = ec().jwk();
-    no_point["x"] = to_base64url(std::string(32, '\1'));
+    no_point["x"] = base::to_base64url(std::string(32, '\1'));
     no_point["kid"] = "no-point";
     auto no_number = rsa().jwk();
     no_number["n"] = "!";

@@ -56,8 +56,8 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
 {
     std::string text(jws);
     std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
-    const auto parts = split_jws(text);
-    // No JSON is parsed before the signature holds. A school has few keys, so all of them are tried.
+    const auto parts = jose::split_jws(text);
+    // The payload is parsed only if the signature holds. A school has few keys, so all of them are tried.
     const auto has_signed = [&](const public_key& k) {
         return rsa_key::from_public_pem(k.public_pem).has_signed(text);
     };
