@@ -7,7 +7,7 @@ import types
 
 import pytest
 from support.sabotages import Line
-from support.world import World, services, wait
+from support.world import World, eventually, services, wait
 
 WATCHED = "guest-list"
 SECONDS = 35  # longer than the rests of keep-queues and of monitor
@@ -67,6 +67,11 @@ def test_idle_daemons_send_few_requests(idle):
     for (name, what), rate in idle.rates.items():
         print(f"{name}: {rate:.1f} {what} a second")
         assert 0 < rate <= (MOST_STATEMENTS if what == "statements" else MOST_WRITES_OF.get(name, MOST_WRITES)), name
+
+
+def test_idle_daemons_close_their_spare_connections(idle):
+    """The ceiling of the benchmark `idle`. Full pools would hold 58."""
+    eventually(120, "at most 30 database connections", lambda: 0 < idle.world.database_connections() <= 30, every=0.5)
 
 
 def test_idle_daemons_log_no_warnings(idle):

@@ -54,13 +54,13 @@ def family(pid):
 
 
 def processor_seconds(pids):
-    total = 0
+    """By process id, of the processes that still run."""
+    nanoseconds = {}
     for pid in pids:
         with contextlib.suppress(OSError):  # a connection to PostgreSQL has ended
-            total += sum(
-                int(path.read_text().split()[0]) for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat")
-            )
-    return total / 1e9
+            if threads := list(pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat")):
+                nanoseconds[pid] = sum(int(path.read_text().split()[0]) for path in threads)
+    return {pid: used / 1e9 for pid, used in nanoseconds.items()}
 
 
 def watch(school, show, audiences, watched=(), is_too_many=False):
@@ -98,7 +98,7 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
     wait(WARM_SECONDS)
     before = [processor_seconds(pids) for pids in watched]
     wait(SECONDS - 1)
-    cores = [(processor_seconds(pids) - began) / (SECONDS - 1) for pids, began in zip(watched, before)]
+    cores = [sum(now - began[pid] for pid, now in processor_seconds(began).items()) / (SECONDS - 1) for began in before]
     served, bits = [], 0
     for told in [run.communicate(timeout=120)[0] for run in runs]:
         failed = re.search(r"Non-2xx.*: (\d+)", told)

@@ -17,6 +17,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import select
 import shutil
 import signal
@@ -29,7 +30,7 @@ import urllib.parse
 import psycopg2
 
 import services
-from support import telegram_contract
+from support import slices, telegram_contract
 from support.programs import program
 from support.spare_queues import SpareQueues, queues_of
 from visitor import Visitor
@@ -172,8 +173,10 @@ def call(base, method, path, body=None, token=None, timeout=30, once=None):
 class World:
     running = []  # conftest.py sets `failed` in these when a test fails
 
-    def __init__(self, name, bin_dir=None, extra_env=None):
+    def __init__(self, name, bin_dir=None, extra_env=None, modules=None):
+        """`modules` lists the enabled modules, with those that they require. None enables all."""
         self.name = name
+        self.modules = sorted(slices.MODULES if modules is None else modules)
         self.bin = bin_dir and pathlib.Path(bin_dir)  # for the programs of another build
         self.failed = False
         self.extra_env = extra_env or {}
@@ -199,12 +202,17 @@ class World:
     def __enter__(self):
         template = template_name(self.program("coursegate-ctl"))
         self._spares = SpareQueues(tell_broker, template)
-        is_copy = self._create_database(template)
-        if is_copy and (spare := self._spares.take()):
-            self.prefix = spare
-        elif is_copy:
-            self.ctl("migrate")  # declares the queues
-        self._spares.begin(self.prefix)
+        if self.modules == sorted(slices.MODULES):
+            is_copy = self._create_database(template)
+            if is_copy and (spare := self._spares.take()):
+                self.prefix = spare
+            elif is_copy:
+                self.ctl("migrate")  # declares the queues
+            self._spares.begin(self.prefix)
+        else:  # The template and the spare queues have all modules.
+            with self._server("postgres") as db:
+                db.cursor().execute(f'CREATE DATABASE "{self.database}"')
+            self.ctl("migrate")
         self.keep_queues(self.place("broker", "admin"))
         World.running.append(self)
         return self
@@ -230,6 +238,19 @@ class World:
             self.ctl("migrate")
             server.execute(f'CREATE DATABASE "{template}" TEMPLATE "{self.database}" STRATEGY file_copy')
             return False
+
+    def set_modules(self, modules):
+        """Migrates to these modules and restarts the running daemons that remain. It starts no new daemon."""
+        running = {name: how for name, how in self.started.items() if name in self.processes and how[0] != "sandbox"}
+        self.stop_keeper()
+        for instance in running:
+            self.stop(instance)
+        self.modules = sorted(modules)
+        self.ctl("migrate")
+        self.keep_queues(self.place("broker", "admin"))
+        for instance, (daemon, env) in running.items():
+            if daemon in slices.CORE + self.modules:
+                self.start(daemon, instance, **env)
 
     def program(self, name):
         return self.bin / name if self.bin else program(name)
@@ -298,7 +319,7 @@ class World:
 
     def environment(self):
         env = {k: v for k, v in os.environ.items() if k in ("PATH", "HOME", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LANG")}
-        env.update(AMQP_PREFIX=self.prefix, HOST="127.0.0.1")
+        env.update(AMQP_PREFIX=self.prefix, HOST="127.0.0.1", MODULES=",".join(self.modules))
         return env
 
     def publish(self, queue, body):
@@ -440,6 +461,11 @@ class World:
             self._connection = None
             raise
 
+    def database_connections(self):
+        """How many connections the daemons hold."""
+        query = "select count(*) from pg_stat_activity where datname = current_database() and usename <> current_user"
+        return self.sql(query)[0][0]
+
     # ---- a course with students ------------------------------------------------------------------
     def connect_course(self, **more):
         self.gateway(
@@ -510,6 +536,16 @@ class World:
     def visitor(self, email):
         """They sit at the site, signed in."""
         return Visitor(self.gateway_url, self.gateway("POST", "/v1/sign-in-links", {"user": email})["path"])
+
+    def pass_second_factor(self, user):
+        """As if the user had set up a second factor, and had entered its code in every session and in the bot."""
+        self.sql(
+            "insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)"
+            " values (%s, '', now(), now() + interval '12 hours')"
+            " on conflict (user_id) do update set confirmed_at = now(), bot_until = excluded.bot_until",
+            user,
+        )
+        self.sql("update accounts.sessions set factor_at = now() where user_id = %s", user)
 
     def pass_lesson(self, stepik_id, lesson_id):
         self.control("POST", "/pass", {"course": COURSE, "user": stepik_id, "lesson": lesson_id})
@@ -607,6 +643,27 @@ class World:
             self.sql(f"select count(*) from {schema}.outbox")[0][0] == 0
             for schema in ("accounts", "learning", "access")
         )
+
+    def assert_no_errors_logged(self):
+        errors = [line for name in self.started for line in self.log(name).splitlines() if '"level":"error"' in line]
+        assert not errors, "\n".join(errors)
+
+    def assert_queues_are_consumed(self):
+        """The broker has exactly the queues of the enabled slices, and each has a consumer."""
+        declared = {q["name"] for one in slices.declarations(self.modules).values() for q in one.get("queues", [])}
+
+        def names(condition):
+            """A queue's retry and dead letter queues count under its own name."""
+            listed = tell_broker(
+                f"[binary_to_atom(element(4, amqqueue:get_name(Q))) || Q <- {queues_of(self.prefix)}, {condition}]."
+            )
+            return set(re.findall(rf"{self.prefix}\.([\w-]+\.[\w-]+)", listed))
+
+        assert names("true") == declared
+        has_consumer = "element(3, rabbit_amqqueue:stat(Q)) > 0"
+        with contextlib.suppress(Failed):  # The assertion names the queues.
+            eventually(60, "every queue has a consumer", lambda: names(has_consumer) == declared, every=0.5)
+        assert names(has_consumer) == declared
 
     def assert_nothing_parked(self):
         state = json.loads(self.ctl("status", "--json", check=False).stdout)

@@ -37,6 +37,8 @@ public:
 
     // Opens the connection if it is not open. Throws pqxx::broken_connection.
     pqxx::connection& open();
+    // Closes the connection if it is open.
+    void drop() noexcept;
 
     // Runs body in a transaction and commits; see pool. Calls `may_retry` before each retry. Returns the
     // actions to run after the commit.
@@ -71,7 +73,6 @@ private:
     prepared& remembered(const statement& s);
     std::string text_of(pqxx::transaction_base& work, const statement& s, const std::vector<param>& params);
     bool has_died_unseen();
-    void drop() noexcept;
 
     const std::string options_;
     attachments& attached_;

@@ -5,6 +5,7 @@
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "entrance.hpp"
+#include "pool_load.hpp"
 
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
@@ -12,6 +13,8 @@
 #include <boost/asio/prefer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include <algorithm>
+#include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <map>
@@ -25,23 +28,31 @@ namespace asio = boost::asio;
 
 namespace {
 
+using pool_clock = pool_load::clock;
+
 constexpr auto watch_every = std::chrono::seconds(5);
+// How long a job of a quiet pool waits for the first connection. A new connection takes about as long to log
+// in and to plan its first statements.
+constexpr auto max_quiet_wait = std::chrono::milliseconds(25);
 
 struct job
 {
     std::function<void(transaction&)> body;
     commit_mode mode = commit_mode::at_the_end;
     std::function<void(std::exception_ptr)> done; // resumes the coroutine; called once or dropped
+    pool_clock::time_point submitted = pool_clock::now();
 };
 
 } // namespace
 
-// Idle workers form a stack: the most recently used worker goes next, so that a quiet daemon keeps one
-// connection warm and does not open the others. A watcher thread checks every few seconds whether a worker is
-// stuck on a dead server.
+// The first idle worker goes next, so the first connection has all statements prepared, and the last ones are
+// used least. That alone would close none of them, because the timers of an idle daemon coincide. So while the
+// pool is quiet, the other workers take only jobs that the first one keeps waiting.
+//
+// A watcher thread checks every few seconds whether a worker is stuck on a dead server.
 struct pool::impl
 {
-    explicit impl(settings s) : options(std::move(s))
+    explicit impl(settings s) : options(std::move(s)), load(options.idle_timeout, pool_clock::now())
     {
         if (options.connections < 1)
             options.connections = 1;
@@ -54,7 +65,10 @@ struct pool::impl
         worker(const settings& s, attachments& attached, entrance& door) : link(s, attached, door) {}
         connection link;
         std::condition_variable called;
-        bool is_called = false;
+        bool is_idle = true; // waits to be called
+        std::optional<pool_clock::time_point> closes_at;
+        // When it was last called, or began or ended a job.
+        std::atomic<pool_clock::time_point> last_progress{};
         std::thread thread;
     };
 
@@ -85,36 +99,75 @@ struct pool::impl
 
     void call_one() // mutex held
     {
-        if (idle.empty())
-            return;
-        worker* next = idle.back();
-        idle.pop_back();
-        next->is_called = true;
-        next->called.notify_one();
+        const auto next = std::ranges::find_if(workers, [](const auto& w) { return w->is_idle; });
+        if (next != workers.end())
+            call_worker(**next);
+    }
+
+    static void call_worker(worker& w) // mutex held
+    {
+        w.is_idle = false;
+        w.last_progress = pool_clock::now();
+        w.called.notify_one();
+    }
+
+    bool is_first(const worker& w) const { return &w == workers.front().get(); }
+
+    // From when `me` may take the next job. Mutex held.
+    pool_clock::time_point earliest_start(const worker& me, pool_clock::time_point now) const
+    {
+        if (is_first(me) || !load.is_quiet(now))
+            return now;
+        return std::min(jobs.front().submitted, workers.front()->last_progress.load()) + max_quiet_wait;
+    }
+
+    // Closes the worker's connection when its time has come. That happens between transactions, and no lock
+    // or lease outlives a transaction on its session, so nothing is lost.
+    static void wait_until_called(worker& me, std::unique_lock<std::mutex>& lock)
+    {
+        const auto is_called = [&] { return !me.is_idle; };
+        if (me.closes_at && !me.called.wait_until(lock, *me.closes_at, is_called)) {
+            me.closes_at.reset();
+            lock.unlock();
+            me.link.drop();
+            lock.lock();
+        }
+        me.called.wait(lock, is_called);
     }
 
     void work(worker& me)
     {
         std::unique_lock lock(mutex);
-        for (;;) {
-            if (jobs.empty()) {
-                if (stopping)
-                    break;
-                me.is_called = false;
-                idle.push_back(&me);
-                me.called.wait(lock, [&] { return me.is_called; });
+        do {
+            wait_until_called(me, lock);
+            take_jobs(me, lock);
+            me.is_idle = true;
+        } while (!stopping);
+        --alive;
+        lock.unlock();
+        ended.notify_all();
+    }
+
+    void take_jobs(worker& me, std::unique_lock<std::mutex>& lock)
+    {
+        while (!jobs.empty()) {
+            const auto now = pool_clock::now();
+            if (const auto start = earliest_start(me, now); now < start) {
+                me.called.wait_until(lock, start);
                 continue;
             }
             job next = std::move(jobs.front());
             jobs.pop_front();
             queue_length.set(static_cast<double>(jobs.size()));
+            me.last_progress = now;
             lock.unlock();
             run(me, next);
             lock.lock();
+            const auto finished = me.last_progress.load();
+            load.add_transaction(now, finished);
+            if (!is_first(me))
+                me.closes_at = finished + options.idle_timeout;
         }
-        --alive;
-        lock.unlock();
-        ended.notify_all();
     }
 
     void run(worker& me, job& next)
@@ -139,6 +192,7 @@ struct pool::impl
         }
         // The body and its captures belong to the coroutine: destroy them before it resumes.
         next.body = nullptr;
+        me.last_progress = pool_clock::now(); // before the coroutine can submit its next job
         next.done(std::move(fault));
     }
 
@@ -181,8 +235,8 @@ struct pool::impl
     {
         const std::lock_guard lock(mutex);
         stopping = true;
-        while (!idle.empty())
-            call_one();
+        for (auto& w : workers)
+            call_worker(*w);
     }
 
     void join()
@@ -206,7 +260,7 @@ struct pool::impl
 
     std::mutex mutex;
     std::deque<job> jobs;
-    std::vector<worker*> idle;
+    pool_load load;
     bool stopping = false;
     bool threads_running = false;
     int alive = 0;

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <locale>
+#include <mutex>
 #include <stdexcept>
 
 namespace coursegate::texts {
@@ -34,6 +36,17 @@ std::locale open(std::string_view language)
     return out;
 }
 
+// An unknown language gets the first one.
+const messages& messages_in(std::string_view language)
+{
+    static std::array<std::once_flag, languages.size()> once;
+    static std::array<std::locale, languages.size()> loaded;
+    const auto found = std::ranges::find(languages, language);
+    const auto index = found == languages.end() ? 0 : static_cast<std::size_t>(found - languages.begin());
+    std::call_once(once[index], [index] { loaded[index] = open(languages[index]); });
+    return std::use_facet<messages>(loaded[index]);
+}
+
 std::string fill(std::string_view pattern, const values& with)
 {
     std::string out;
@@ -58,34 +71,27 @@ std::string fill(std::string_view pattern, const values& with)
 
 } // namespace
 
-catalogue::catalogue()
-{
-    std::transform(languages.begin(), languages.end(), in_.begin(), open);
-}
-
-const std::locale& catalogue::in(std::string_view language) const
-{
-    const auto found = std::find(languages.begin(), languages.end(), language);
-    return in_[found == languages.end() ? 0 : static_cast<std::size_t>(found - languages.begin())];
-}
+catalogue::catalogue() = default;
 
 std::string catalogue::pattern(std::string_view language, std::string_view msgid) const
 {
     const std::string id(msgid);
-    const auto* found = std::use_facet<messages>(in(language)).get(0, nullptr, id.c_str());
+    const auto* found = messages_in(language).get(0, nullptr, id.c_str());
     return found != nullptr ? found : id;
 }
 
 bool catalogue::has(std::string_view msgid) const
 {
     const std::string id(msgid);
-    return !id.empty() && std::use_facet<messages>(in("en")).get(0, nullptr, id.c_str()) != nullptr;
+    return !id.empty() && messages_in("en").get(0, nullptr, id.c_str()) != nullptr;
 }
 
 std::string catalogue::text(std::string_view language, std::string_view msgid, const values& with) const
 {
+    if (language == "en") // the English catalogue repeats its keys, and is needed only for plurals
+        return fill(msgid, with);
     const std::string id(msgid);
-    const auto* found = std::use_facet<messages>(in(language)).get(0, nullptr, id.c_str());
+    const auto* found = messages_in(language).get(0, nullptr, id.c_str());
     return fill(found != nullptr ? std::string_view(found) : msgid, with);
 }
 
@@ -95,7 +101,7 @@ std::string catalogue::text(std::string_view language, std::string_view one, std
     const std::string id(one);
     // The facet takes an int; a larger number has the same plural form as its last digits.
     const auto count = static_cast<int>(n % 1'000'000);
-    const auto* found = std::use_facet<messages>(in(language)).get(0, nullptr, id.c_str(), count);
+    const auto* found = messages_in(language).get(0, nullptr, id.c_str(), count);
     auto all = with;
     all.emplace_back("n", whole_number(n, language));
     return fill(found != nullptr ? std::string_view(found) : n == 1 ? one : many, all);

@@ -68,6 +68,8 @@ struct settings
     int connections = 4;          // = threads; each opens its connection on first use
     std::chrono::milliseconds statement_timeout{15'000}; // also idle_in_transaction_session_timeout
     std::chrono::milliseconds slow{250};                 // statements that take this long are logged as slow
+    // Every connection but the first is closed when it has not been needed for this long.
+    std::chrono::milliseconds idle_timeout{15'000};
 };
 
 // start() opens one connection (throws `unavailable` with the server's message when it can't); stop() lets

@@ -4,7 +4,6 @@
 
 #include <array>
 #include <cstdint>
-#include <locale>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,11 +27,11 @@ constexpr std::string_view say(std::string_view msgid)
     return msgid;
 }
 
-// Immutable after construction: any thread may read it.
+// The translations that are embedded in the program. Any thread may use them. Each language takes over a
+// megabyte, so a process loads it once, on first use; that throws std::logic_error if it can't be read.
 class catalogue
 {
 public:
-    // Loads the catalogue that is embedded in the program. Throws std::logic_error when it can't be read.
     catalogue();
 
     // The translated text with its placeholders unfilled. A text that the catalogue lacks is returned in
@@ -46,11 +45,6 @@ public:
     // Picks the plural form for `n` in this language, and fills in {n}.
     std::string text(std::string_view language, std::string_view one, std::string_view many, std::int64_t n,
         const values& with = {}) const;
-
-private:
-    const std::locale& in(std::string_view language) const;
-
-    std::array<std::locale, languages.size()> in_;
 };
 
 // "{lesson} of {course}" → lesson, course. The results point into `text`.
