@@ -4,7 +4,7 @@ deploy/demo, the tests' world.py and compose.yaml (written by deploy/docker/writ
 brings services/NAME/slice.json and services/NAME/demo.env, and is started, gets its logins and its secrets everywhere.
 
 demo.env has a line NAME=value for each setting that is the service's own; a line NAME= lets through what the caller's environment
-says. Tests begin without what follows [demo]; what follows [compose] is for compose.yaml alone, which serves real courses, too. In a value stands in braces what depends on the place:
+says. Tests begin without what follows [demo]; what follows [compose] is for Compose alone. In a value stands in braces what depends on the place:
 
     {url:sandbox}     where our programs reach a service that has a PORT
     {site:sandbox}    where browsers reach it
@@ -12,6 +12,7 @@ says. Tests begin without what follows [demo]; what follows [compose] is for com
     {daemon_tokens}   a token for each daemon that has a GATEWAY_TOKEN, as web-gateway reads them
     {daemon_urls}     where web-gateway reaches each daemon that has an INNER_PORT: one that nobody else is to reach
 """
+import json
 import pathlib
 import re
 
@@ -30,6 +31,36 @@ def programs():
 def daemons():
     """Those with a slice. Each has a login of its own at the database and at the broker."""
     return names("slice.json")
+
+
+def declaration(daemon):
+    return json.loads((ROOT / "services" / daemon / "slice.json").read_text(encoding="utf-8"))
+
+
+def core():
+    return [daemon for daemon in daemons() if declaration(daemon)["kind"] == "core"]
+
+
+def modules():
+    return [daemon for daemon in daemons() if declaration(daemon)["kind"] == "module"]
+
+
+def programs_with(enabled):
+    """What runs with these modules."""
+    return sorted(set(programs()) - set(modules()) | set(enabled))
+
+
+def enabled_modules(text):
+    """The sorted names in a value of MODULES. Raises ValueError for an unknown name or a missing requirement."""
+    chosen = {name.strip() for name in text.split(",")} - {""}
+    if chosen == {"all"}:
+        return modules()
+    for name in sorted(chosen):
+        if name not in modules():
+            raise ValueError(f"'{name}' is not a module; choose from {', '.join(modules())}, or say all")
+        if missing := set(declaration(name).get("requires", [])) - chosen:
+            raise ValueError(f"{name} also requires {', '.join(sorted(missing))}")
+    return sorted(chosen)
 
 
 def variable(name):
@@ -61,19 +92,21 @@ def settings(program, place="demo"):
     return out
 
 
-def all_with(setting):
-    """{program: its value} of all whose demo.env has it."""
-    return {program: value for program in programs() if (value := settings(program).get(setting))}
+def all_with(setting, among=None):
+    """{program: its value} of all whose demo.env has it, or only of those in the list `among`."""
+    return {program: value for program in among or programs() if (value := settings(program).get(setting))}
 
 
-def filled(text, place):
-    """`text` with what stands in braces; place(kind, name) knows the place."""
+def filled(text, place, among=None):
+    """`text` with what stands in braces; place(kind, name) knows the place. `among` limits the lists of daemons."""
 
     def one(match):
         if match[1] == "daemon_tokens":
-            return ",".join(f"{daemon}:{filled(token, place)}" for daemon, token in all_with("GATEWAY_TOKEN").items())
+            return ",".join(
+                f"{daemon}:{filled(token, place)}" for daemon, token in all_with("GATEWAY_TOKEN", among).items()
+            )
         if match[1] == "daemon_urls":
-            return ",".join(f"{daemon}={place('inner', daemon)}" for daemon in all_with("INNER_PORT"))
+            return ",".join(f"{daemon}={place('inner', daemon)}" for daemon in all_with("INNER_PORT", among))
         return place(match[1], match[2])
 
     return re.sub(r"\{([a-z_]+)(?::([A-Za-z0-9_-]+))?\}", one, text)
@@ -92,10 +125,10 @@ def environment(program, place, for_tests=False):
     return {name: filled(value, place) for name, value in own.items()}
 
 
-def logins(place):
+def logins(place, among=None):
     """What coursegate-ctl migrate, definitions, status and dead need: the owner's logins, and each daemon's."""
     out = {"MIGRATE_DATABASE_URL": place("database", "owner"), "AMQP_URL": place("broker", "admin")}
-    for daemon in daemons():
+    for daemon in among or daemons():
         out["DATABASE_URL_" + variable(daemon)] = place("database", daemon)
         out["AMQP_URL_" + variable(daemon)] = place("broker", daemon)
     return out

@@ -39,7 +39,7 @@ def secrets_without(newcomer):
 
 
 class Demo:
-    def __init__(self, folder, secrets=""):
+    def __init__(self, folder, secrets="", **settings):
         self.folder = folder
         self.secrets = folder / ".local" / "demo" / "secrets"
         self.secrets.parent.mkdir(parents=True)
@@ -55,7 +55,7 @@ class Demo:
         started = subprocess.run(
             ["bash", "-c", 'deploy/demo >"$0" 2>&1 & echo $!', self.output],
             cwd=folder,
-            env={**os.environ, "COURSEGATE_BIN": str(all_programs())},
+            env={**os.environ, "COURSEGATE_BIN": str(all_programs()), **settings},
             timeout=60,
             check=True,
             stdout=subprocess.PIPE,
@@ -67,8 +67,9 @@ class Demo:
         """The first match; Failed with all it said when it ended, or did not say it."""
 
         def look():
+            has_ended = not pathlib.Path(f"/proc/{self.pid}").exists()
             found = re.search(pattern, self.output.read_text())
-            if not found and not pathlib.Path(f"/proc/{self.pid}").exists():
+            if not found and has_ended:
                 raise Failed(f"the demo ended:\n{self.output.read_text()}")
             return found
 
@@ -148,6 +149,29 @@ def demo(demos):
 @pytest.fixture
 def site(demo):
     return site_of(demo)
+
+
+@pytest.mark.parametrize("modules, reason", [("shop", "'shop' is not a module"), ("fulfilment", "requires billing")])
+def test_wrong_modules_end_the_demo_before_it_builds(tmp_path, modules, reason):
+    Demo(tmp_path, MODULES=modules).says(f"demo: MODULES: .*{reason}")
+    assert not (tmp_path / ".local/demo/log").exists()
+
+
+@pytest.mark.long("operations")
+@pytest.mark.parametrize("modules", [[], ["billing", "rewards"]], ids=["core", "two_modules"])
+def test_the_demo_follows_modules(modules):
+    with tempfile.TemporaryDirectory(prefix="coursegate-demo-") as parent, contextlib.ExitStack() as stack:
+        os.chmod(parent, 0o711)
+        demo = Demo(pathlib.Path(parent) / "modules", MODULES=",".join(modules))
+        stack.callback(demo.keep_logs)
+        stack.callback(demo.stop, signal.SIGINT)
+        pids = {name: int(pid) for pid, name in re.findall(r"(\d+) ([a-z-]+)", demo.says("kill -9 a daemon(.*)")[1])}
+        assert set(pids) == {*services.core(), *modules, "sandbox"}
+        assert ("/shop" in demo.output.read_text()) == ("billing" in modules)
+        assert "/live" not in demo.output.read_text()
+        os.kill(pids["sandbox"], signal.SIGKILL)
+        demo.says(r"it got back [^~]*lost: nothing", 120)
+        assert ctl(demo, "status").returncode == 0
 
 
 def test_a_new_daemon_gets_a_login_and_a_queue(demo):

@@ -9,6 +9,7 @@ import functools
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -19,7 +20,7 @@ import uuid
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 from build import PROGRAMS, Build, check_disk_space  # noqa: E402
 from care import Care  # noqa: E402
-from channels import NEWS, open_channels  # noqa: E402
+from channels import NEWS, open_channels, post_about_show, sell_channel  # noqa: E402
 from door import open_door  # noqa: E402
 from drill import Drill  # noqa: E402
 from exams import add_exam  # noqa: E402
@@ -49,27 +50,28 @@ CHAT = (
 MAIN_JOB = ["sandbox", "web-gateway", "stepik-sync", "boomstream-grant"]
 
 FIRST_LINKS = """
-Videos open already. The bot, the shop and the other modules follow; meanwhile, open in a browser:
+Videos open already. The bot and the enabled modules follow; meanwhile, open in a browser:
   as the author      {door}/author
   as a student       {door}/student
   play students      {sandbox}/          pass a lesson by clicking, and see its grant here
 """
 
+# A line that ends with [module] is printed only if that module is enabled.
 WHERE = """
 It runs. Open in a browser:
   as the author      {door}/author     then see README, "Your first day as an author"
   as a student       {door}/student    Ann; in a private window you are both at once
-  as a graduate      {door}/graduate   Maria has finished the course: her certificate, an exam, her place
-                     {site}/admin/gifts   the author can thank her with a gift in Telegram
-  as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos open at once
-                     {site}/work          homework reviews; the author does them in {site}/admin/work
-  at an event        {site}{show}
-                     this evening, three places left. Maria has two tickets; the author makes a door in {site}/admin/events
-  at a live lesson   {door}/student/live    on the air now, with a chat and the course's offer
-                     {door}/author/studio   its studio; "Stream from this device" puts your camera in the clock's place
-  in Telegram        {sandbox}/{news}   a public channel with a post about this evening
-                     {door}/student/club    a closed channel on sale: Ann buys it, and the bot lets her in
-                     {door}/author/posts    the calendar of posts
+  as a graduate      {door}/graduate   Maria has finished the course: her certificate, an exam, her place [rewards]
+                     {site}/admin/gifts   the author can thank her with a gift in Telegram [rewards]
+  as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos open at once [billing]
+                     {site}/work          homework reviews; the author does them in {site}/admin/work [fulfilment]
+                     {door}/student/club    a closed channel on sale: Ann buys it, and the bot lets her in [billing]
+  at an event        {site}{show} [box-office]
+                     this evening, three places left. Maria has two tickets; the author makes a door in {site}/admin/events [box-office]
+  at a live lesson   {door}/student/live    on the air now, with a chat and the course's offer [stage]
+                     {door}/author/studio   its studio; "Stream from this device" puts your camera in the clock's place [stage]
+  in Telegram        {sandbox}/{news}   a public channel with a post about this evening [publisher]
+                     {door}/author/posts    the calendar of posts [publisher]
   email              {mailbox}
   play students      {sandbox}/          pass a step or a lesson by clicking
   on their phones    {sandbox}/phone     write /start to the bot, pass a lesson, and see the notice arrive
@@ -147,6 +149,8 @@ def fill_shop(system, author, student):
             {"lessons": [{"lesson_id": free}], "subscription_code": "SBXVISIT"},
             system.secret("ADMIN_API_TOKEN"),
         )
+        if "fulfilment" not in system.modules:
+            return
         reviews = sell_work(
             seller,
             losses.COURSE,
@@ -177,11 +181,15 @@ def add_tickets(system, buyer):
 
 
 def add_channels(system, author):
-    """`author` is a link that signs the author in. Returns the path of the closed channel's product."""
+    """`author` is a link that signs the author in. Returns the path of the closed channel's product, or None without billing."""
     try:
-        return open_channels(
-            system, functools.partial(ask_site, system), Visitor(system.place("url", "web-gateway"), author)
-        )
+        api = functools.partial(ask_site, system)
+        club, news = open_channels(system, api)
+        if "publisher" in system.modules:
+            post_about_show(api, news)
+        if "billing" in system.modules:
+            return sell_channel(Visitor(system.place("url", "web-gateway"), author), club)
+        return None
     except (Refused, OSError) as why:
         raise Trouble(f"the channels did not open: {why}") from None
 
@@ -252,46 +260,51 @@ def enable_ctl(system):
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
 
 
-def fill_modules(system, started, door, pages):
-    """Adds the modules' sample data, adds their pages to `pages`, and prints all links."""
-    site, sandbox, token = (
-        system.place("url", "web-gateway"),
-        system.place("url", "sandbox"),
-        system.secret("ADMIN_API_TOKEN"),
-    )
+def fill_modules(system, started):
+    """Adds the sample data of the enabled modules. Returns {name: a function that gives the path} of their pages."""
     make_link = functools.partial(sign_in_link, system)
-    with step("issuing a certificate and announcing an event"):
-        if system.ctl("demo", "--only-modules"):
-            raise Trouble(f"the certificate or the event is missing; logs are in {LOGS}")
-    with step("opening the sample shop"):
-        fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
-    with step("adding an exam, places and Stars for gifts"):
-        add_rewards(system)
-    with step("selling two tickets for this evening"):
-        show = add_tickets(system, make_link(PEOPLE["graduate"]))
+    pages = {}
+    if {"rewards", "box-office"}.intersection(system.modules):
+        with step("adding the modules' sample data"):
+            if system.ctl("demo", "--only-modules"):
+                raise Trouble(f"the certificate or the event is missing; logs are in {LOGS}")
+    if "billing" in system.modules:
+        with step("opening the sample shop"):
+            fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
+    if "rewards" in system.modules:
+        with step("adding an exam, places and Stars for gifts"):
+            add_rewards(system)
+    if "box-office" in system.modules:
+        with step("selling two tickets for this evening"):
+            show = add_tickets(system, make_link(PEOPLE["graduate"]))
+        pages["show"] = lambda: show
     with step("opening two channels in Telegram"):
-        club = add_channels(system, make_link(PEOPLE["author"]))
-    with step("beginning a live lesson"):
-        lesson = begin_lesson(system, make_link)
-        started.callback(lesson.stop)
-        if not lesson.has_begun.wait(120):
-            raise Trouble(f"the live lesson was not announced; the reason is in {LOGS / 'demo-stream.log'}")
-    pages.update(
-        live=lambda: f"/live/{lesson.show_id}",
-        studio=lambda: f"/admin/events/{lesson.show_id}/live",
-        club=lambda: club,
-        posts=lambda: "/admin/posts",
-    )
+        if club := add_channels(system, make_link(PEOPLE["author"])):
+            pages["club"] = lambda: club
+    if "publisher" in system.modules:
+        pages["posts"] = lambda: "/admin/posts"
+    if "stage" in system.modules:
+        with step("beginning a live lesson"):
+            lesson = begin_lesson(system, make_link)
+            started.callback(lesson.stop)
+            if not lesson.has_begun.wait(120):
+                raise Trouble(f"the live lesson was not announced; the reason is in {LOGS / 'demo-stream.log'}")
+        pages.update(live=lambda: f"/live/{lesson.show_id}", studio=lambda: f"/admin/events/{lesson.show_id}/live")
+    return pages
+
+
+def print_links(system, door, pages):
+    text = re.sub(r"(.*) \[([a-z-]+)\]\n", lambda line: f"{line[1]}\n" if line[2] in system.modules else "", WHERE)
     say(
-        WHERE.format(
+        text.format(
             door=door,
-            sandbox=sandbox,
-            site=site,
+            sandbox=system.place("url", "sandbox"),
+            site=system.place("url", "web-gateway"),
             mailbox=system.mailbox,
-            token=token,
+            token=system.secret("ADMIN_API_TOKEN"),
             logs=LOGS,
             pid=os.getpid(),
-            show=show,
+            show=pages["show"]() if "show" in pages else None,
             news=NEWS,
             daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
             metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons if d.name in services.programs()),
@@ -322,8 +335,17 @@ def start_when_built(system, care, build):
         time.sleep(0.2)
 
 
+def read_modules():
+    """The programs check MODULES, too, but only after minutes of building."""
+    try:
+        return services.enabled_modules(os.environ.get("MODULES", "all"))
+    except ValueError as why:
+        raise Trouble(f"MODULES: {why}") from None
+
+
 def run(once, counts, started):
     began = time.monotonic()
+    modules = read_modules()
     FOLDER.mkdir(parents=True, exist_ok=True)
     lock = lock_folder()
     CTL.unlink(missing_ok=True)
@@ -336,10 +358,11 @@ def run(once, counts, started):
         install("run")
         build.wait()
     if not once:
-        build = Build([name for name in services.programs() if name not in MAIN_JOB], LOGS / "build-modules.log")
+        others = [name for name in services.programs_with(modules) if name not in MAIN_JOB]
+        build = Build(others, LOGS / "build-modules.log")
         started.callback(build.stop)
 
-    system = System(PROGRAMS, FOLDER, LOGS, counts)
+    system = System(PROGRAMS, FOLDER, LOGS, counts, modules)
     started.callback(start_guard(lock, system).communicate)  # closes the pipe and waits
     started.callback(system.stop_daemons)
     started.callback(CTL.unlink, missing_ok=True)
@@ -363,11 +386,13 @@ def run(once, counts, started):
     care = Care(system)
     care.poll()
     with step(f"building the other daemons; log: {build.log}", build.progress):
-        install("media")
+        if "stage" in modules:
+            install("media")
         start_when_built(system, care, build)
     say(f"everything is up after {time.monotonic() - began:.0f} s")
     care.mute()  # the graduate is about to pass every lesson
-    fill_modules(system, started, door, pages)
+    pages.update(fill_modules(system, started))
+    print_links(system, door, pages)
     Drill(system, care)
     care.for_ever()
 

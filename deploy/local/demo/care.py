@@ -35,7 +35,11 @@ class Care:
                     [self.system.ctl_program, "keep-queues"],
                     stdout=log,
                     stderr=log,
-                    env={**os.environ, "AMQP_URL": self.system.place("broker", "admin")},
+                    env={
+                        **os.environ,
+                        "AMQP_URL": self.system.place("broker", "admin"),
+                        "MODULES": ",".join(self.system.modules),
+                    },
                 )
         if self.watch is None or self.watch.poll() is not None:  # it gives up where the site is away for seconds
             with open(self.system.logs / "watch.log", "wb") as log:

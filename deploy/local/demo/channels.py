@@ -36,8 +36,8 @@ def add_chat(system, rights, **chat):
     return path
 
 
-def open_channels(system, api, author):
-    """`api(method, path, body)` is the site's API, and `author` a Visitor. Returns the path of the closed channel's product."""
+def open_channels(system, api):
+    """`api(method, path, body)` is the site's API. Returns the ids of the closed and the public channel."""
     owner = system.control("GET", f"courses/{COURSE}")["author"]["user"] + TELEGRAM_OFFSET
     system.control(
         "POST", "telegram/send", {"user": owner, "text": "/start"}
@@ -51,7 +51,10 @@ def open_channels(system, api, author):
         return len(found) == 2 and found
 
     ids = wait_for("connecting the sample channels", connected)
+    return ids[None], ids[NEWS]
 
+
+def post_about_show(api, channel):
     template = next(
         t
         for t in api("GET", "/v1/post-templates", None)["templates"]
@@ -67,11 +70,15 @@ def open_channels(system, api, author):
             "subject_id": show["show_id"],
             "locale": "ru",
             "texts": [template["text"]],
-            "channel_ids": [ids[NEWS]],
+            "channel_ids": [channel],
             "approve": True,
         },
     )
-    box = re.search(rf'name="(opens-[^"]*{ids[None]})"', author.get(f"/admin/sales/new-product?item={ids[None]}"))[1]
+
+
+def sell_channel(author, channel):
+    """`author` is a Visitor. Returns the path of the product."""
+    box = re.search(rf'name="(opens-[^"]*{channel})"', author.get(f"/admin/sales/new-product?item={channel}"))[1]
     return "/shop/" + put_on_sale(
         author,
         {"RUB": "300", "XTR": "150"},

@@ -23,7 +23,8 @@ class Drill:
         self.done = set()
         self.said = {}  # by coursegate-ctl doctor, by page of the runbook
         self.own_fault = 0  # others may be the visitor's
-        self.page = {"is_on": False, "sabotages": [], "status_page": f"{system.place('site', 'web-gateway')}/status"}
+        path = "/status" if "monitor" in system.modules else "/admin/trouble"
+        self.page = {"is_on": False, "sabotages": [], "status_page": system.place("site", "web-gateway") + path}
         threading.Thread(target=self.wait_for_button, daemon=True).start()
 
     def wait_for_button(self):

@@ -56,7 +56,7 @@ def give_back(system):
     for path, body in (("students", {"list": students}), ("pass-many", {"passes": passes})):
         if all(body.values()):
             system.control("POST", path, body)
-    for shop in rows(system, NOTICES):
+    for shop in rows(system, NOTICES) if "billing" in system.modules else []:
         system.control(
             "PUT",
             f"payments/{shop['provider'].replace('_', '-')}",

@@ -45,11 +45,12 @@ class Secrets:
 
 
 class System:
-    """`counts`: of which programs there are several."""
+    """`counts`: of which programs there are several. `modules`: the names of the enabled modules."""
 
     servers_program = services.ROOT / os.environ.get("DEMO_SERVERS", "deploy/local/servers")
 
-    def __init__(self, programs, folder, logs, counts):
+    def __init__(self, programs, folder, logs, counts, modules):
+        self.modules = modules
         self.programs, self.folder, self.logs, self.counts = programs, folder, logs, counts
         self.ctl_program = programs / "coursegate-ctl"
         self.servers_folder = folder / "servers"
@@ -104,6 +105,7 @@ class System:
         bot = services.environment("telegram-bot", self.place)
         return {
             **services.logins(self.place),
+            "MODULES": ",".join(self.modules),
             **{f"ADMIN_PORT_{services.variable(d.name)}": str(d.admin_port) for d in self.daemons},
             "APP_URL": self.place("site", "web-gateway"),
             "TELEGRAM_API_URL": bot["TELEGRAM_API_URL"],
@@ -166,7 +168,7 @@ class System:
                 f"http://127.0.0.1:{page}/          all email arrives here, so you can sign in with any address"
             )
         several = {}  # {a port that others know: [(port, admin port) of each instance]}
-        for port, program in enumerate(services.programs(), 9080):
+        for port, program in enumerate(services.programs_with(self.modules), 9080):
             count = self.counts.get(program, 1)
             for number in range(1, count + 1):
                 own = {name: value for name, value in services.environment(program, self.place).items() if value}
@@ -175,7 +177,7 @@ class System:
                 own.update(self.media.for_program.get(program, {}))
                 if number > 1:
                     own.pop("MEDIA_DIR", None)  # one instance runs ffmpeg
-                own.update(HOST="127.0.0.1", ADMIN_PORT=str(take_port(port)))
+                own.update(HOST="127.0.0.1", ADMIN_PORT=str(take_port(port)), MODULES=",".join(self.modules))
                 for setting, ports in (
                     ("PORT", self.ports),
                     ("INNER_PORT", self.inner_ports),
