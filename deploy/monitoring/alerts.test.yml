@@ -30,6 +30,27 @@ tests:
       - {eval_time: 4m, expr: &ringing 'count by (alertname) (ALERTS{alertstate="firing"})'}
       - {eval_time: 70m, expr: *ringing}
 
+  - name: a disabled module is not missed, but an enabled one that never started is
+    interval: 1m
+    input_series:
+      - {series: 'up{job="coursegate",daemon="web-gateway"}', values: '1x20'}
+      - {series: 'up{job="coursegate",daemon="billing"}', values: '1x2 stale'}
+      - {series: 'coursegate_module_enabled{daemon="web-gateway",module="billing"}', values: '1x2 0x18'}
+      - {series: 'coursegate_module_enabled{daemon="web-gateway",module="rewards"}', values: '0x10 1x10'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *ringing}
+      - {eval_time: 13m, expr: 'count by (alertname, daemon) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="DaemonAway",daemon="rewards"}', value: 1}]}
+
+  - name: a daemon was not restarted after a module was enabled
+    interval: 1m
+    input_series:
+      - {series: 'up{job="coursegate",daemon="billing"}', values: '1x20'}
+      - {series: 'coursegate_module_enabled{daemon="billing",module="billing"}', values: '1x20'}
+      - {series: 'coursegate_module_enabled{daemon="web-gateway",module="billing"}', values: '0x20'}
+    promql_expr_test:
+      - {eval_time: 10m, expr: *ringing}
+      - {eval_time: 16m, expr: *ringing, exp_samples: [{labels: '{alertname="ModulesDiffer"}', value: 1}]}
+
   - name: a video does not open
     interval: 1m
     input_series: [{series: 'coursegate_grants_oldest_seconds', values: '0 60 121x9'}]

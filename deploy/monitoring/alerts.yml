@@ -141,7 +141,12 @@ groups:
   - name: daemons
     rules:
       - alert: DaemonAway # no instance of it answers; one that nobody has seen for an hour was taken away on purpose
-        expr: group by (daemon) (last_over_time(up{job="coursegate"}[1h])) unless group by (daemon) (up{job="coursegate"} == 1)
+        # An enabled module is expected even if it has never run, and a disabled one is not expected.
+        expr: >-
+          group by (daemon) (last_over_time(up{job="coursegate"}[1h])
+          or label_replace(max by (module) (coursegate_module_enabled) == 1, "daemon", "$1", "module", "(.+)"))
+          unless on (daemon) (up{job="coursegate"} == 1
+          or label_replace(max by (module) (coursegate_module_enabled) == 0, "daemon", "$1", "module", "(.+)"))
         for: 1m
         labels: {severity: page}
         annotations:
@@ -154,6 +159,13 @@ groups:
         annotations:
           summary: Prometheus knows of no daemon
           runbook: docs/runbook.md#daemonsnever
+      - alert: ModulesDiffer # they differ for a moment in each rolling restart
+        expr: max by (module) (coursegate_module_enabled) != min by (module) (coursegate_module_enabled)
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: Some daemons run with the module {{ $labels.module }}, and others without it
+          runbook: docs/runbook.md#modulesdiffer
       - alert: DaemonNotReady
         expr: max by (daemon) (coursegate_ready) == 0
         for: 2m

@@ -2,6 +2,7 @@
 // event log. Wiring only.
 #include "config.hpp"
 #include "domain/boundary/rate_limiter.hpp"
+#include "handlers/boundary/api_description.hpp"
 #include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/refusal_pages.hpp"
@@ -10,7 +11,6 @@
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/environment_course.hpp"
 #include "handlers/catalog/probe_runner.hpp"
-#include "handlers/catalog/recording_uploads.hpp"
 #include "handlers/catalog/subscription_types.hpp"
 #include "handlers/event_log/feed_reader.hpp"
 #include "handlers/event_log/on_event.hpp"
@@ -28,10 +28,12 @@
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/student/page_news.hpp"
+#include "integrations.hpp"
 #include "purge.hpp"
 #include "routes.hpp"
 #include "storage/accounts/api_keys.hpp"
 #include "storage/catalog/catalog.hpp"
+#include "storage/operations/database_size.hpp"
 
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/db/listener.hpp"
@@ -39,7 +41,7 @@
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/pages.hpp"
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/modules.hpp"
 
 namespace coursegate::web_gateway {
 namespace {
@@ -65,6 +67,23 @@ http::server_settings settings_of_server(gateway& g, const config& cfg, const st
     return out;
 }
 
+// The timers behind the alerts about API keys, the database's size and backups.
+void add_gauge_timers(runtime::slice_daemon& daemon)
+{
+    auto& db = daemon.database();
+    // Crash before COMMIT: the next run writes the notices. After COMMIT: the outbox has them.
+    daemon.every(std::chrono::minutes(10), "ending keys", [&db]() -> async::task<void> {
+        static auto& ending = metrics::get_gauge(
+            "coursegate_api_keys_ending", "Personal API keys in use every day that end within three days");
+        ending.set(co_await db.transact(tell_of_ending_api_keys));
+    });
+    daemon.every(std::chrono::minutes(10), "database size", [&db]() -> async::task<void> {
+        static auto& size = metrics::get_gauge("coursegate_database_bytes", "The size of the whole database");
+        size.set(static_cast<double>(co_await db.transact(database_size)));
+    });
+    daemon.every(std::chrono::minutes(1), "backups", [&db] { return show_backups(db); });
+}
+
 } // namespace
 } // namespace coursegate::web_gateway
 
@@ -81,8 +100,8 @@ try {
     const auto& common = daemon.configuration();
     const auto& keys = daemon.keys();
     auto& db = daemon.database();
-    const auto behind = reachable(slices::all(), cfg.daemon_urls, cfg.daemons);
-    const pages site{built_in_files(), places_of(behind)};
+    const auto behind = reachable(slices::enabled(), cfg.daemon_urls, cfg.daemons);
+    const pages site{served_files(), places_of(behind)};
 
     db::listener listener{daemon.executor(), common.database};
     feed_reader feed{daemon.executor(), db};
@@ -125,13 +144,7 @@ try {
     daemon.every(std::chrono::seconds(2), "school", [&g] { return follow_school(g); });
     daemon.every(std::chrono::seconds(5), "menu", [&g] { return follow_menu(g); });
     daemon.every(std::chrono::minutes(1), "people in need", [&g] { return look_for_people_in_need(g); });
-    // Crash before COMMIT: the next run writes the notices. After COMMIT: the outbox has them.
-    daemon.every(std::chrono::minutes(10), "ending keys", [&db]() -> async::task<void> {
-        static auto& ending = metrics::get_gauge(
-            "coursegate_api_keys_ending", "Personal API keys in use every day that end within three days");
-        ending.set(co_await db.transact(tell_of_ending_api_keys));
-    });
-    daemon.every(std::chrono::minutes(1), "backups", [&db] { return show_backups(db); });
+    add_gauge_timers(daemon);
     daemon.every(std::chrono::seconds(2), "ways in", [&g] { return tell_ways_in(g); });
     daemon.every(std::chrono::seconds(15), "invitations", [&g] { return mail_invitations(g); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
@@ -140,7 +153,8 @@ try {
         co_await db.transact(body);
     });
     daemon.every(std::chrono::seconds(1), "subscription types", [&g] { return read_subscription_types(g); });
-    daemon.every(std::chrono::seconds(2), "uploads", [&g] { return follow_uploads(g); });
+    for (const auto& timer : enabled_integrations(g).timers)
+        daemon.every(timer.interval, timer.name, timer.tick);
     daemon.every(std::chrono::seconds(1), "imports", [&g] { return carry_out_imports(g); });
     return daemon.run({from_environment, listener, feed, news},
         {looks, passwords.hashing, post, probes.component(), server});

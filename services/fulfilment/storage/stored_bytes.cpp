@@ -45,8 +45,7 @@ constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
 
 constexpr db::statement select_stored_totals{"fulfilment.stored_totals", R"(
     select (select coalesce(sum(octet_length(content)), 0) from fulfilment.files)::bigint as files,
-      (select coalesce(sum(bytes), 0) from fulfilment.text_sizes)::bigint as texts,
-      pg_database_size(current_database()) as whole)"};
+      (select coalesce(sum(bytes), 0) from fulfilment.text_sizes)::bigint as texts)"};
 
 void check_room(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
     const base::uuid& package_id, bool counts_files, std::int64_t more_bytes)
@@ -99,8 +98,6 @@ void measure_stored(db::transaction& tx, const storage_limits& limits)
     for (const char* kind : {"files", "texts"})
         metrics::get_gauge("coursegate_stored_bytes", "What buyers and workers have stored", {{"kind", kind}})
             .set(static_cast<double>(db::get<std::int64_t>(totals[0], kind)));
-    metrics::get_gauge("coursegate_database_bytes", "The size of the whole database")
-        .set(static_cast<double>(db::get<std::int64_t>(totals[0], "whole")));
     metrics::get_gauge("coursegate_stored_limit_bytes", "STORED_MB_IN_ALL, in bytes")
         .set(static_cast<double>(limits.all * bytes_in_mb));
 }

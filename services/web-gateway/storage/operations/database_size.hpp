@@ -1,0 +1,13 @@
+// The size of the whole database, for the alert DatabaseGrows.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+
+namespace coursegate::web_gateway {
+
+// Bytes on disk, with indexes and without the write-ahead log.
+std::int64_t database_size(db::transaction& tx);
+
+} // namespace coursegate::web_gateway
