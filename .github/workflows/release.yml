@@ -9,7 +9,7 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
       - name: The tag is the version that the programs tell
@@ -20,8 +20,10 @@ jobs:
           mv out/packages dist
       - name: Install pytest
         run: sudo apt-get update && sudo apt-get install -y python3-pytest python3-pytest-timeout python3-pytest-xdist python3-psycopg2
-      - name: docker compose up, as a newcomer does it, out of the layers that were just built
+      - name: docker compose up, as a newcomer does it
         run: /usr/bin/python3 -m pytest --capture=no tests/integration/test_compose.py
+      - name: Compose for production, out of the layers of the packages
+        run: /usr/bin/python3 -m pytest --capture=no --long production tests/integration/test_production.py -k behind_caddy
       - name: From nothing to a first page, and from the release before and back
         env:
           GH_TOKEN: ${{ github.token }}

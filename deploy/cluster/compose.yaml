@@ -4,7 +4,7 @@
 #   REPLICATION_PASSWORD=…        two more secrets: openssl rand -hex 24
 #   BROKER_COOKIE=…
 #
-#   docker compose --profile caddy up -d --scale stepik-sync=3 --scale boomstream-grant=2
+#   docker compose up -d --scale stepik-sync=3 --scale boomstream-grant=2
 #
 # After an update restart the brokers one by one, each when the one before it serves again: `docker compose restart rabbitmq-1`, then `rabbitmq-2`,
 # then `rabbitmq-3`. (`rabbitmq` is HAProxy here.)

@@ -1,4 +1,6 @@
-# One image with all programs, out of their Debian packages; compose.yaml says which one a container runs. `--target daemons` leaves
+# The optimised images, for deploy/production and Kubernetes; development.Dockerfile has those of `docker compose up`.
+#
+# One image has all programs, out of their Debian packages. `--target daemons` leaves
 # the sandbox out, which is for trying things out. `--target media` is a whole Debian for stage, the origin and the edges, which need nginx and ffmpeg.
 #
 # With `--build-arg PACKAGES=ready` nothing is compiled: the packages are those that deploy/package/make has left in dist/.

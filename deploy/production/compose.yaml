@@ -1,15 +1,21 @@
 # Coursegate for real people, on one machine with Docker.
 #
 #   docker build -t coursegate --target daemons -f ../docker/Dockerfile ../..     or take a released image: then it stands for `coursegate` below
-#   docker build -t coursegate-media --target media -f ../docker/Dockerfile ../..  for live streams: stage, nginx and ffmpeg
+#   docker build -t coursegate-media --target media -f ../docker/Dockerfile ../..  only for the module stage: nginx and ffmpeg
 #   (umask 077; docker run --rm coursegate coursegate-ctl settings --compose >.env)     all settings, with new secrets
-#   docker compose --profile caddy up -d                          after a look into .env: APP_URL is the address of the site
+#   docker compose up -d                                          after a look into .env: APP_URL is the address of the site
 #   docker compose run --rm ctl admin --email you@example.org     the first administrator, and a link to come in by
 #   docker compose run --rm ctl status
 #
 # COURSEGATE_IMAGE and COURSEGATE_IMAGE_MEDIA in .env name other images than these. Encoders need port 1935 of this machine.
-# Caddy gets the certificates by itself. For nginx take `--profile nginx`, and put certificate and key into ./certificates.
-# Another proxy leads to web-gateway:8080 in this network, /media/ to edge:8105, and /telegram/ to telegram-bot:8443, where bots have webhooks.
+# Caddy gets the certificates by itself. For nginx set COURSEGATE_PROXY=nginx, and put certificate and key into ./certificates.
+# Your own proxy (COURSEGATE_PROXY=none) leads to web-gateway:8080 in this network, /media/ to edge:8105, and /telegram/ to telegram-bot:8443, where bots have webhooks.
+#
+# Only the core starts, until MODULES in .env names modules (without spaces). The last line of .env turns them into profiles, so do not pass
+# --profile, which would replace them. After a change of MODULES:
+#
+#   docker compose run --rm ctl migrate && docker compose up -d     if migrate refuses, the site keeps running
+#   docker compose rm -sf NAME                                      for each module that you removed; with stage also origin and edge
 #
 # To another version: take its files of this folder, and name its images in .env. Then
 #
@@ -82,6 +88,7 @@ x-server-check:
   script: &after_a_rest 'rm /dev/shm/healthy 2>/dev/null && sleep 300; eval "$$1" && touch /dev/shm/healthy'
 
 # Written by deploy/docker/write-compose, until "by hand".
+# Each daemon has its own logins. Only the tools know all of them.
 x-logins: &logins
   MIGRATE_DATABASE_URL: "${MIGRATE_DATABASE_URL:?.env}"
   AMQP_URL: "${AMQP_URL:?.env}"
@@ -112,36 +119,15 @@ x-logins: &logins
   DATABASE_URL_WEBHOOK_SENDER: "${DATABASE_URL_WEBHOOK_SENDER:?.env}"
   AMQP_URL_WEBHOOK_SENDER: "${AMQP_URL_WEBHOOK_SENDER:?.env}"
   AMQP_PREFIX: "${AMQP_PREFIX-}"
+  MODULES: "${MODULES-}"
 
 services:
-  billing:
-    <<: *daemon
-    command: ["billing"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_BILLING:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_BILLING:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8097"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_BILLING:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-      YOOKASSA_URL: "${YOOKASSA_URL-}"
-      STRIPE_URL: "${STRIPE_URL-}"
-      CRYPTO_PAY_URL: "${CRYPTO_PAY_URL-}"
-      ORDERS_KEPT_YEARS: "${ORDERS_KEPT_YEARS-}"
-
   boomstream-grant:
     <<: *daemon
     command: ["boomstream-grant"]
     environment:
       LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
       DATABASE_URL: "${DATABASE_URL_BOOMSTREAM_GRANT:?.env}"
       DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
       AMQP_URL: "${AMQP_URL_BOOMSTREAM_GRANT:?.env}"
@@ -159,176 +145,12 @@ services:
       BOOMSTREAM_AUDIT_BUDGET: "${BOOMSTREAM_AUDIT_BUDGET-}"
       BOOMSTREAM_MOVES_AT_ONCE: "${BOOMSTREAM_MOVES_AT_ONCE-}"
 
-  box-office:
-    <<: *daemon
-    command: ["box-office"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_BOX_OFFICE:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_BOX_OFFICE:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8101"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_BOX_OFFICE:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-
-  fulfilment:
-    <<: *daemon
-    command: ["fulfilment"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_FULFILMENT:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_FULFILMENT:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8098"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_FULFILMENT:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-      STORED_MB_PER_BUYER: "${STORED_MB_PER_BUYER-}"
-      STORED_MB_PER_PACKAGE: "${STORED_MB_PER_PACKAGE-}"
-      STORED_MB_PER_AUTHOR: "${STORED_MB_PER_AUTHOR-}"
-      STORED_MB_IN_ALL: "${STORED_MB_IN_ALL-}"
-
-  guest-list:
-    <<: *daemon
-    command: ["guest-list"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_GUEST_LIST:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_GUEST_LIST:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8096"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-      MAIL_FROM: "${MAIL_FROM-}"
-
-  monitor:
-    <<: *daemon
-    command: ["monitor"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_MONITOR:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_MONITOR:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8099"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_MONITOR:?.env}"
-      GATEWAY_URL: "http://web-gateway:8080"
-      CANARY_STUDENT: "${CANARY_STUDENT-}"
-      CANARY_SECONDS: "${CANARY_SECONDS-}"
-      CANARY_VIDEO_SECONDS: "${CANARY_VIDEO_SECONDS-}"
-      ACCESS_TARGET_SECONDS: "${ACCESS_TARGET_SECONDS-}"
-      OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT-}"
-      OTEL_EXPORTER_OTLP_HEADERS: "${OTEL_EXPORTER_OTLP_HEADERS-}"
-
-  publisher:
-    <<: *daemon
-    command: ["publisher"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_PUBLISHER:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_PUBLISHER:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8106"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_PUBLISHER:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-      MODEL_URL: "${MODEL_URL-}"
-      MODEL_KEY: "${MODEL_KEY-}"
-      MODEL_NAME: "${MODEL_NAME-}"
-      MODEL_KIND: "${MODEL_KIND-}"
-      MODEL_TOKENS_A_DAY: "${MODEL_TOKENS_A_DAY-}"
-      MODEL_PICTURE_NAME: "${MODEL_PICTURE_NAME-}"
-      MODEL_PICTURE_URL: "${MODEL_PICTURE_URL-}"
-      MODEL_PICTURE_KEY: "${MODEL_PICTURE_KEY-}"
-
-  rewards:
-    <<: *daemon
-    command: ["rewards"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_REWARDS:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_REWARDS:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8100"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_REWARDS:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-      GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
-
-  stage:
-    <<: *media
-    command: ["stage"]
-    environment:
-      LOG_LEVEL: "${LOG_LEVEL-}"
-      DATABASE_URL: "${DATABASE_URL_STAGE:?.env}"
-      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
-      AMQP_URL: "${AMQP_URL_STAGE:?.env}"
-      AMQP_PREFIX: "${AMQP_PREFIX-}"
-      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
-      SECRET_KEY: "${SECRET_KEY:?.env}"
-      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
-      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
-      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
-      STEPIK_URL: "${STEPIK_URL-}"
-      INNER_PORT: "8102"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_STAGE:?.env}"
-      APP_URL: "${APP_URL:?.env}"
-      MEDIA_URL: "${MEDIA_URL-}"
-      GATE_PORT: "8103"
-      MEDIA_TOKEN: "${MEDIA_TOKEN:?.env}"
-      DEVICES_PER_TICKET: "${DEVICES_PER_TICKET-}"
-      RTMP_URL: "${RTMP_URL-}"
-      ORIGIN_URL: "http://origin:8104"
-      MEDIA_DIR: "/media"
-      RECORDING_MIN_FREE_PERCENT: "${RECORDING_MIN_FREE_PERCENT-}"
-      RECORDING_KEEP_DAYS: "${RECORDING_KEEP_DAYS-}"
-      BOOMSTREAM_UPLOAD_FIELD: "${BOOMSTREAM_UPLOAD_FIELD-}"
-      ORIGIN_RTMP_URL: "${ORIGIN_RTMP_URL-}"
-      FILMINGS_AT_ONCE: "${FILMINGS_AT_ONCE-}"
-
   stepik-sync:
     <<: *daemon
     command: ["stepik-sync"]
     environment:
       LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
       DATABASE_URL: "${DATABASE_URL_STEPIK_SYNC:?.env}"
       DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
       AMQP_URL: "${AMQP_URL_STEPIK_SYNC:?.env}"
@@ -350,6 +172,7 @@ services:
     command: ["telegram-bot"]
     environment:
       LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
       DATABASE_URL: "${DATABASE_URL_TELEGRAM_BOT:?.env}"
       DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
       AMQP_URL: "${AMQP_URL_TELEGRAM_BOT:?.env}"
@@ -388,6 +211,7 @@ services:
     command: ["web-gateway"]
     environment:
       LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
       DATABASE_URL: "${DATABASE_URL_WEB_GATEWAY:?.env}"
       DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
       AMQP_URL: "${AMQP_URL_WEB_GATEWAY:?.env}"
@@ -408,8 +232,28 @@ services:
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},box-office:${GATEWAY_TOKEN_BOX_OFFICE:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},publisher:${GATEWAY_TOKEN_PUBLISHER:?.env},rewards:${GATEWAY_TOKEN_REWARDS:?.env},stage:${GATEWAY_TOKEN_STAGE:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
-      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,publisher=http://publisher:8106,rewards=http://rewards:8100,stage=http://stage:8102,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: >-
+        billing:${GATEWAY_TOKEN_BILLING:?.env},
+        box-office:${GATEWAY_TOKEN_BOX_OFFICE:?.env},
+        fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},
+        guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},
+        monitor:${GATEWAY_TOKEN_MONITOR:?.env},
+        publisher:${GATEWAY_TOKEN_PUBLISHER:?.env},
+        rewards:${GATEWAY_TOKEN_REWARDS:?.env},
+        stage:${GATEWAY_TOKEN_STAGE:?.env},
+        telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},
+        webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}
+      DAEMON_URLS: >-
+        billing=http://billing:8097,
+        box-office=http://box-office:8101,
+        fulfilment=http://fulfilment:8098,
+        guest-list=http://guest-list:8096,
+        monitor=http://monitor:8099,
+        publisher=http://publisher:8106,
+        rewards=http://rewards:8100,
+        stage=http://stage:8102,
+        telegram-bot=http://telegram-bot:8094,
+        webhook-sender=http://webhook-sender:8095
       API_REQUESTS_PER_MINUTE: "${API_REQUESTS_PER_MINUTE-}"
       CHANGES_MB_PER_DAY: "${CHANGES_MB_PER_DAY-}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-}"
@@ -434,11 +278,217 @@ services:
       SIGN_IN_WAYS_OFF: "${SIGN_IN_WAYS_OFF-}"
       SMTP_URL: "${SMTP_URL-}"
 
+  billing:
+    <<: *daemon
+    profiles: [billing, all]
+    command: ["billing"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_BILLING:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_BILLING:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8097"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_BILLING:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      YOOKASSA_URL: "${YOOKASSA_URL-}"
+      STRIPE_URL: "${STRIPE_URL-}"
+      CRYPTO_PAY_URL: "${CRYPTO_PAY_URL-}"
+      ORDERS_KEPT_YEARS: "${ORDERS_KEPT_YEARS-}"
+
+  box-office:
+    <<: *daemon
+    profiles: [box-office, all]
+    command: ["box-office"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_BOX_OFFICE:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_BOX_OFFICE:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8101"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_BOX_OFFICE:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+
+  fulfilment:
+    <<: *daemon
+    profiles: [fulfilment, all]
+    command: ["fulfilment"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_FULFILMENT:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_FULFILMENT:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8098"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_FULFILMENT:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      STORED_MB_PER_BUYER: "${STORED_MB_PER_BUYER-}"
+      STORED_MB_PER_PACKAGE: "${STORED_MB_PER_PACKAGE-}"
+      STORED_MB_PER_AUTHOR: "${STORED_MB_PER_AUTHOR-}"
+      STORED_MB_IN_ALL: "${STORED_MB_IN_ALL-}"
+
+  guest-list:
+    <<: *daemon
+    profiles: [guest-list, all]
+    command: ["guest-list"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_GUEST_LIST:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_GUEST_LIST:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8096"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      MAIL_FROM: "${MAIL_FROM-}"
+
+  monitor:
+    <<: *daemon
+    profiles: [monitor, all]
+    command: ["monitor"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_MONITOR:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_MONITOR:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8099"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_MONITOR:?.env}"
+      GATEWAY_URL: "http://web-gateway:8080"
+      CANARY_STUDENT: "${CANARY_STUDENT-}"
+      CANARY_SECONDS: "${CANARY_SECONDS-}"
+      CANARY_VIDEO_SECONDS: "${CANARY_VIDEO_SECONDS-}"
+      ACCESS_TARGET_SECONDS: "${ACCESS_TARGET_SECONDS-}"
+      OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT-}"
+      OTEL_EXPORTER_OTLP_HEADERS: "${OTEL_EXPORTER_OTLP_HEADERS-}"
+
+  publisher:
+    <<: *daemon
+    profiles: [publisher, all]
+    command: ["publisher"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_PUBLISHER:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_PUBLISHER:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8106"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_PUBLISHER:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      MODEL_URL: "${MODEL_URL-}"
+      MODEL_KEY: "${MODEL_KEY-}"
+      MODEL_NAME: "${MODEL_NAME-}"
+      MODEL_KIND: "${MODEL_KIND-}"
+      MODEL_TOKENS_A_DAY: "${MODEL_TOKENS_A_DAY-}"
+      MODEL_PICTURE_NAME: "${MODEL_PICTURE_NAME-}"
+      MODEL_PICTURE_URL: "${MODEL_PICTURE_URL-}"
+      MODEL_PICTURE_KEY: "${MODEL_PICTURE_KEY-}"
+
+  rewards:
+    <<: *daemon
+    profiles: [rewards, all]
+    command: ["rewards"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_REWARDS:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_REWARDS:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8100"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_REWARDS:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
+
+  stage:
+    <<: *media
+    profiles: [stage, all]
+    command: ["stage"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
+      DATABASE_URL: "${DATABASE_URL_STAGE:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_STAGE:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      OUTBOUND_PROXY_URL: "${OUTBOUND_PROXY_URL-}"
+      TELEGRAM_PROXY_URL: "${TELEGRAM_PROXY_URL-}"
+      OUTBOUND_PROXY_BYPASS: "${OUTBOUND_PROXY_BYPASS-}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8102"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_STAGE:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      MEDIA_URL: "${MEDIA_URL-}"
+      GATE_PORT: "8103"
+      MEDIA_TOKEN: "${MEDIA_TOKEN:?.env}"
+      DEVICES_PER_TICKET: "${DEVICES_PER_TICKET-}"
+      RTMP_URL: "${RTMP_URL-}"
+      ORIGIN_URL: "http://origin:8104"
+      MEDIA_DIR: "/media"
+      RECORDING_MIN_FREE_PERCENT: "${RECORDING_MIN_FREE_PERCENT-}"
+      RECORDING_KEEP_DAYS: "${RECORDING_KEEP_DAYS-}"
+      BOOMSTREAM_UPLOAD_FIELD: "${BOOMSTREAM_UPLOAD_FIELD-}"
+      ORIGIN_RTMP_URL: "${ORIGIN_RTMP_URL-}"
+      FILMINGS_AT_ONCE: "${FILMINGS_AT_ONCE-}"
+
   webhook-sender:
     <<: *daemon
+    profiles: [webhook-sender, all]
     command: ["webhook-sender"]
     environment:
       LOG_LEVEL: "${LOG_LEVEL-}"
+      MODULES: "${MODULES-}"
       DATABASE_URL: "${DATABASE_URL_WEBHOOK_SENDER:?.env}"
       DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
       AMQP_URL: "${AMQP_URL_WEBHOOK_SENDER:?.env}"
@@ -453,7 +503,7 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
       WEBHOOK_PRIVATE_ADDRESSES: "${WEBHOOK_PRIVATE_ADDRESSES-}"
 
-  # by hand
+# by hand
   postgres:
     <<: *server
     image: postgres:15.10
@@ -510,12 +560,14 @@ services:
     environment:
       AMQP_URL: ${AMQP_URL:?.env}
       AMQP_PREFIX: ${AMQP_PREFIX-}
+      MODULES: ${MODULES-}
     command: ["coursegate-ctl", "keep-queues"]
     healthcheck: {disable: true}
 
   # live streams: takes them from encoders, cuts and records them
   origin:
     <<: *media
+    profiles: [stage, all]
     command: ["origin"]
     environment:
       MEDIA_TOKEN: ${MEDIA_TOKEN:?.env}
@@ -529,6 +581,7 @@ services:
   # checks viewers and sends to them: --scale edge=3
   edge:
     <<: *media
+    profiles: [stage, all]
     command: ["edge"]
     environment:
       MEDIA_TOKEN: ${MEDIA_TOKEN:?.env}

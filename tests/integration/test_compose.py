@@ -1,6 +1,6 @@
-"""`docker compose up` from this tree, with three stepik-sync and two edges. Skipped without a Docker engine.
+"""`docker compose up` from this tree: first the core with three stepik-sync, then all modules on top of its data.
 
-COMPOSE_BUILD_OPTIONS, such as --no-cache, go to the build that compiles."""
+Skipped without a Docker engine. COMPOSE_BUILD_OPTIONS, such as --no-cache, go to the build of the core."""
 import contextlib
 import os
 import pathlib
@@ -9,29 +9,35 @@ import time
 
 import pytest
 from support.external import attempt, require_compose, run
-from support.world import ROOT, call, eventually, free_port, wait
+from support.world import ROOT, call, eventually, free_port, services, wait
 
 pytestmark = pytest.mark.timeout(90 * 60)  # the first test waits for the images
 
 TOKEN = "development-token-0123456789"
-DAEMONS = ("stepik-sync", "web-gateway", "boomstream-grant", "telegram-bot")
+DAEMONS = services.core()
+CORE_SERVICES = {*DAEMONS, "sandbox", "postgres", "rabbitmq", "broker-config", "migrate", "keep-queues", "demo"}
 
 
 class Project:
-    def __init__(self):
+    def __init__(self, folder):
+        self.env_file = env_file = folder / ".env"
+        env_file.touch()
         self.name = f"coursegate-test-{os.getpid()}"
-        self.command = [*require_compose(), "-p", self.name, "-f", "compose.yaml"]
+        self.command = [*require_compose(), "-p", self.name, "--env-file", env_file]
         ports = {f"{name}_PORT": str(free_port()) for name in ("GATEWAY", "SANDBOX", "EDGE", "RTMP")}
         self.env = {**os.environ, **ports}
 
     def compose(self, *arguments, **options):
         return run(*self.command, *arguments, env=self.env, **options)
 
+    def add_modules(self):
+        self.env_file.write_text((ROOT / "deploy/modules.env").read_text())
+
     def url(self, name, scheme="http"):
         return f"{scheme}://127.0.0.1:{self.env[f'{name}_PORT']}"
 
-    def containers(self, *services):
-        found = {service: self.compose("ps", "-q", service).split() for service in services}
+    def containers(self, *names):
+        found = {name: self.compose("ps", "-q", name).split() for name in names}
         assert all(found.values()), f"a service has no container: {found}"
         return [container for containers in found.values() for container in containers]
 
@@ -48,7 +54,7 @@ class Project:
         """Streams a lesson, and watches it at these edges and behind the published port."""
         wait_healthy(*self.containers("stage", "box-office"))
         addresses = ",".join((*edges, self.url("EDGE")))
-        ffmpeg = "docker run --rm --network host coursegate-media:local ffmpeg".split()
+        ffmpeg = "docker run --rm --network host coursegate-dev:media ffmpeg".split()
         arguments = (self.url("GATEWAY"), TOKEN, addresses, self.url("RTMP", "rtmp") + "/live", *ffmpeg)
         environment = {**os.environ, "PYTHONPATH": f"{ROOT}/tests:{ROOT}/deploy/local"}
         run(sys.executable, "-m", "support.deployed_stream", *arguments, env=environment)
@@ -88,17 +94,12 @@ def own_lesson_is_live(project):
 
 
 @pytest.fixture(scope="module")
-def project():
-    project = Project()
-    # All our services have one of these two images. The second takes its programs from the first one's layers, so
-    # with --no-cache it would compile them again.
-    project.compose("build", *os.environ.get("COMPOSE_BUILD_OPTIONS", "").split(), "migrate", timeout=75 * 60)
-    project.compose("build", "stage")
+def core(tmp_path_factory):
+    project = Project(tmp_path_factory.mktemp("compose"))
+    project.compose("build", *os.environ.get("COMPOSE_BUILD_OPTIONS", "").split(), timeout=30 * 60)
     try:
-        project.compose("up", "-d", "--scale", "stepik-sync=3", "--scale", "edge=2")
+        project.compose("up", "-d", "--scale", "stepik-sync=3")
         project.wait_for_videos(since=0)
-        eventually(180, "the demo's own lesson is live", lambda: own_lesson_is_live(project), every=1)
-        project.compose("stop", "demo-stream")  # a system that streams is not idle
         yield project
     finally:
         log = ROOT / ".local" / "log" / "compose.log"
@@ -108,17 +109,46 @@ def project():
         project.compose("down", "-v", "--remove-orphans")
 
 
+@pytest.fixture(scope="module")
+def project(core):
+    """The same system after all modules were added, so the tests of the core alone must come first."""
+    core.add_modules()
+    core.compose("build", timeout=30 * 60)
+    core.compose("up", "-d", "--scale", "stepik-sync=3", "--scale", "edge=2")
+    core.wait_for_videos(since=0)
+    eventually(180, "the demo's own lesson is live", lambda: own_lesson_is_live(core), every=1)
+    core.compose("stop", "demo-stream")  # a system that streams is not idle
+    return core
+
+
+def test_only_the_core_is_built_and_started(core):
+    assert set(core.compose("config", "--services").split()) == CORE_SERVICES
+    programs = run("docker", "run", "--rm", "coursegate-dev:core", "ls", "/usr/lib/coursegate")
+    assert set(programs.split()) == {*DAEMONS, "sandbox", "coursegate-ctl"}
+    core.compose("exec", "-T", "demo", "coursegate-ctl", "status")
+
+
+def test_the_scaled_daemons_are_healthy(core):
+    assert len(core.containers("stepik-sync")) == 3
+    wait_healthy(*core.containers(*DAEMONS, "sandbox"))
+    assert call(core.url("GATEWAY"), "GET", "/healthz")[0] == 200
+    assert call(core.url("SANDBOX"), "GET", "/")[0] < 400
+
+
+def test_the_added_modules_are_healthy(project):
+    wait_healthy(*project.containers(*services.daemons(), "origin", "edge"))
+
+
+def test_migrate_refuses_to_drop_a_module_with_data(project):
+    done = attempt(*project.command, "run", "--rm", "-T", "--no-deps", "-e", "MODULES=", "migrate", env=project.env)
+    assert done.returncode == 1
+    assert "tickets.shows" in done.stdout + done.stderr
+
+
 @pytest.mark.usefixtures("project")
-@pytest.mark.parametrize("image", ["coursegate:local", "coursegate-media:local"])
+@pytest.mark.parametrize("image", ["coursegate-dev:core", "coursegate-dev:modules", "coursegate-dev:media"])
 def test_the_image_does_not_run_as_root(image):
     assert inspect(image, "{{.Config.User}}") not in ("", "root", "0")
-
-
-def test_the_scaled_daemons_are_healthy(project):
-    assert len(project.containers("stepik-sync")) == 3
-    wait_healthy(*project.containers(*DAEMONS, "sandbox"))
-    assert call(project.url("GATEWAY"), "GET", "/healthz")[0] == 200
-    assert call(project.url("SANDBOX"), "GET", "/")[0] < 400
 
 
 def test_each_edge_serves_a_live_lesson(project):

@@ -26,7 +26,8 @@ OVERRIDES = """services:
 
 
 def new_settings():
-    return f"""{run("docker", "run", "--rm", "coursegate:local", "coursegate-ctl", "settings", "--compose")}
+    generated = run("docker", "run", "--rm", "coursegate:local", "coursegate-ctl", "settings", "--compose")
+    return f"""{generated.replace("#MODULES=", "MODULES=all")}
 APP_URL=https://localhost
 COURSEGATE_IMAGE=coursegate:local
 COURSEGATE_IMAGE_MEDIA=coursegate-media:local
@@ -56,6 +57,7 @@ class Deployment(contextlib.AbstractContextManager):
         certificates.mkdir()
         make_certificate("localhost", certificates / "privkey.pem", certificates / "fullchain.pem")
         self.settings = dict(re.findall(r"^(\w+)=(.*)$", env_file.read_text(), re.MULTILINE))
+        self.env_file = env_file
         self.url, self.proxy = f"https://localhost:{self.settings['HTTPS_PORT']}", "caddy"
         self.command = [*require_compose(), "-p", f"coursegate-production-{os.getpid()}", "--env-file", env_file]
         for file in ("deploy/production/compose.yaml", *more_files, overrides):
@@ -64,13 +66,17 @@ class Deployment(contextlib.AbstractContextManager):
     def __exit__(self, kind, value, trace):
         if kind:
             print(self.attempt("ps").stdout, self.attempt("logs", "--tail", 20).stdout)
-        self.attempt("--profile", "caddy", "down", "-v", "--remove-orphans")
+        self.attempt("down", "-v", "--remove-orphans")
 
     def compose(self, *arguments):
-        return run(*self.command, "--profile", self.proxy, *arguments)
+        return run(*self.command, *arguments)
 
     def attempt(self, *arguments):
-        return attempt(*self.command, "--profile", self.proxy, *arguments)
+        return attempt(*self.command, *arguments)
+
+    def use_nginx(self):
+        self.proxy = "nginx"
+        self.env_file.write_text(self.env_file.read_text().replace("#COURSEGATE_PROXY=", "COURSEGATE_PROXY=nginx"))
 
     def ctl(self, *arguments):
         return self.compose("run", "--rm", "-T", "ctl", *arguments)
@@ -125,8 +131,8 @@ def start_and_check(site):
     assert_least_privilege(site)
 
     site.compose("rm", "-sf", "caddy")
-    site.proxy = "nginx"
-    site.compose("up", "-d", "nginx")
+    site.use_nginx()
+    site.compose("up", "-d", "--scale", "edge=2")
     assert_site_responds(site)
     assert_stream_works(site)
 

@@ -7,11 +7,14 @@
 # The cluster needs the operators CloudNativePG (1.25), RabbitMQ's cluster operator (2.x) and KEDA, an ingress controller, and a
 # Prometheus, whose address scaling.yaml has. Add the job in prometheus-job.yaml to it: autoscaling reads its metrics. Add the rules in
 # deploy/monitoring/alerts.yml, too. For backups add a `backup` section with your storage to the Cluster in servers.yaml. To load a dump, leave
-# daemons.yaml and scaling.yaml out of `resources` at first. Write the site's name into site.yaml, and your images' below.
+# daemons.yaml, scaling.yaml and the modules out of `resources` at first. Write the site's name into site.yaml, and your images' below.
+#
+# This starts the core. For each module that MODULES in .env names, add modules/NAME.yaml to `resources`; modules/stage.yaml needs the site's
+# name, too. To disable a module, take it out of both, apply, and run `kubectl -n coursegate delete -f modules/NAME.yaml` once ctl has started.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: coursegate
-resources: [namespace.yaml, servers.yaml, daemons.yaml, ctl.yaml, site.yaml, media.yaml, scaling.yaml, network.yaml]
+resources: [namespace.yaml, servers.yaml, daemons.yaml, ctl.yaml, site.yaml, scaling.yaml, network.yaml]
 images:
   - {name: coursegate, newName: registry.example.org/coursegate, newTag: latest}
   - {name: coursegate-media, newName: registry.example.org/coursegate-media, newTag: latest}
@@ -27,4 +30,4 @@ replacements:
 patches:
   - {path: every-deployment.yaml, target: {kind: Deployment}}
   - {path: every-daemon.yaml, target: {kind: Deployment, labelSelector: daemon}}
-  - {path: origin.yaml}
+  - {path: origin.yaml, target: {kind: Deployment, name: stage-media}}

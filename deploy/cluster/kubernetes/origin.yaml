@@ -1,4 +1,4 @@
-# The one pod that has the disk: the origin, and beside it the instance of stage that runs ffmpeg (stage-media in daemons.yaml).
+# The one pod that has the disk: the origin, and beside it the instance of stage that runs ffmpeg (stage-media in modules/stage.yaml).
 # A new image restarts this pod and cuts a running stream, so update between shows.
 apiVersion: apps/v1
 kind: Deployment

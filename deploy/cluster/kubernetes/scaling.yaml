@@ -45,21 +45,6 @@ spec:
         query: max({__name__=~"coursegate_telegram_oldest_(update|message)_seconds", lane!="broadcast"})
         threshold: "15"
 ---
-apiVersion: keda.sh/v1alpha1
-kind: ScaledObject
-metadata: {name: webhook-sender}
-spec:
-  scaleTargetRef: {name: webhook-sender}
-  minReplicaCount: 2
-  maxReplicaCount: 4
-  fallback: {failureThreshold: 3, replicas: 2}
-  triggers:
-    - type: prometheus
-      metadata:
-        serverAddress: http://prometheus.monitoring:9090
-        query: max(coursegate_webhook_backlog_seconds)
-        threshold: "60"
----
 # People wait for pages: by the processor.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -68,16 +53,6 @@ spec:
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web-gateway}
   minReplicas: 2
   maxReplicas: 8
-  metrics: [{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 500m}}}]
----
-# Each viewer of a live stream asks stage every four seconds.
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {name: stage}
-spec:
-  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: stage}
-  minReplicas: 2
-  maxReplicas: 4
   metrics: [{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 500m}}}]
 ---
 # When machines are emptied, one instance goes at a time, and one broker. CloudNativePG sees to the database itself.

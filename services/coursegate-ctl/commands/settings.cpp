@@ -11,6 +11,12 @@
 namespace coursegate::ctl {
 namespace {
 
+// Compose substitutes only variables of earlier lines, so this one comes last, and its `$` is not escaped.
+constexpr std::string_view compose_profiles = R"(
+# What Compose starts beside the core. Keep this line below COURSEGATE_PROXY and MODULES.
+COMPOSE_PROFILES=${COURSEGATE_PROXY:-caddy},${MODULES:-}
+)";
+
 // The .env for deploy/production/compose.yaml, whose containers have these names. Values that the settings
 // file already has are kept.
 std::string settings_of_compose()
@@ -25,12 +31,16 @@ std::string settings_of_compose()
         return one.first.starts_with("ADMIN_PORT_") || one.first.starts_with("INNER_PORT_") ||
                one.first == "GATEWAY_URL" || one.first == "GATEWAY_TOKEN";
     });
-    return explained_settings(
+    all.erase("COMPOSE_PROFILES");
+    auto text = explained_settings(
         all, {{{"POSTGRES_PASSWORD"}, "postgres", "of the database's owner, as in MIGRATE_DATABASE_URL"},
                  {{"COURSEGATE_IMAGE", "COURSEGATE_IMAGE_MEDIA", "HTTP_PORT", "HTTPS_PORT", "RTMP_PORT",
                       "PROGRAM_MEMORY", "SERVER_MEMORY"},
                      "compose.yaml",
-                     "the images, the ports on this machine, and how much memory a container may have"}});
+                     "the images, the ports on this machine, and how much memory a container may have"},
+                 {{"COURSEGATE_PROXY"}, "compose.yaml",
+                     "caddy, nginx, or none if you have your own (default: caddy)"}});
+    return text.append(compose_profiles);
 }
 
 } // namespace
