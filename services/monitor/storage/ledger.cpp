@@ -3,6 +3,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/slices/slices.hpp"
 
 #include <algorithm>
 #include <array>
@@ -29,6 +30,10 @@ constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
         or exists (select from access.v_buyer_requests r where r.request_id = a.request_id)
       else exists (select from accounts.v_handled_messages h where h.slice = split_part(a.queue, '.', 1)
           and h.handler = a.queue and h.message_id = a.event_id::text) end)"};
+
+// A disabled module's queues and inbox are gone. Its events would count as lost if it were enabled again.
+constexpr db::statement delete_of_removed_queues{
+    "monitor.forget_removed_queues", "delete from monitor.awaited where queue <> all ($1::text[])"};
 
 // Here and in select_counts: a trace may take 3 seconds.
 constexpr db::statement note_parked{"monitor.note_parked", R"(
@@ -67,6 +72,10 @@ bool is_counted(const amqp::queue& q)
 
 void settle_awaited(db::transaction& tx, const std::map<std::string, std::int64_t>& dead)
 {
+    std::vector<std::string> queues;
+    for (const auto& q : slices::whole_topology().queues)
+        queues.push_back(q.name);
+    tx.exec(delete_of_removed_queues, queues);
     tx.exec(delete_settled);
     for (const auto& [queue, letters] : dead)
         if (letters > 0)

@@ -6,6 +6,7 @@
 #include "storage/parts.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/played_gateway.hpp"
@@ -172,6 +173,20 @@ TEST_CASE("an event is missed in every queue whose reader has not noted it")
     CHECK(accounts.unsettled == 1);
     note("event_id::text from accounts.feed");
     CHECK(s.settled()["guest-list.accounts"].unsettled == 0);
+}
+
+TEST_CASE("the events of a module that was disabled are not missed when it is enabled again")
+{
+    watched_school s;
+    s.log("account_linked", "{}", a_while_ago);
+    REQUIRE(s.settled()["guest-list.accounts"].unsettled == 1);
+    {
+        const slices::scoped_modules without_guests(slices::module_set{"monitor", "rewards"});
+        s.settled();
+    }
+    auto counts = s.settled();
+    CHECK(counts["guest-list.accounts"].unsettled == 0);
+    CHECK(counts["rewards.accounts"].unsettled == 1);
 }
 
 TEST_CASE(
