@@ -615,7 +615,7 @@ paths:
                 ends_at: {type: string, format: date-time, description: At most 14 days later.}
                 time_zone: {type: string, description: The IANA name of the show's zone.}
                 is_online: {type: boolean, default: false}
-                is_live: {type: boolean, default: false, description: 'Streamed here. A show that is not online then has a hall and a stream. Stays on once tickets with the stream are sold.'}
+                is_live: {type: boolean, default: false, description: 'Streamed here, which needs the module stage. A show that is not online then has a hall and a stream. Stays on once tickets with the stream are sold.'}
                 recording_days: {type: integer, minimum: 0, maximum: 3650, default: 7, description: 'From the end of the stream; 0: no recording. Not fewer than sold tickets have.'}
                 place: {type: string, maxLength: 200, description: Needed unless the show is online.}
                 join_url: {type: string, maxLength: 500, description: Only the admitted see it. A live show has none.}

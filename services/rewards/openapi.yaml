@@ -612,7 +612,7 @@ paths:
                 text: {type: string, maxLength: 100, description: 'Below the name. Left out: "finished the course".'}
                 signer: {type: string, maxLength: 100}
                 signer_role: {type: string, maxLength: 100}
-                is_sold: {type: boolean, description: 'Left out: as it is. Needs the right `sales`. A product with the item_id of this design sets the price.'}
+                is_sold: {type: boolean, description: 'Left out: as it is. Needs the right `sales` and the module billing. A product with the item_id of this design sets the price.'}
                 is_on: {type: boolean, description: 'Left out: as it is, and off for a new design.'}
                 tells_earlier: {type: boolean, default: false, description: Whoever gets the certificate through this call gets a notice.}
                 dry_run: {type: boolean, default: false, description: Saves nothing.}

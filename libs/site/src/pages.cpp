@@ -5,6 +5,8 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"
 #include "coursegate/site/school.hpp"
+#include "coursegate/slices/modules.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -94,14 +96,15 @@ std::string_view name_of_way(std::string_view path)
     constexpr auto names = std::to_array<std::pair<std::string_view, std::string_view>>({
         {"/dashboard", say("Go to my courses")},
         {"/login", say("Sign in")},
-        {"/shop", say("Back to the purchase")},
-        {"/purchases", say("Back to the purchase")},
         {"/lessons", say("Back to the lesson")},
         {"/profile", say("To the profile")},
     });
     for (const auto& [front, name] : names)
         if (path.starts_with(front))
             return name;
+    const auto role_of_target = slices::role_of_page(path);
+    if (role_of_target == slices::page_role::shop || role_of_target == slices::page_role::purchases)
+        return say("Back to the purchase");
     return path == "/" ? say("To the front page") : say("Back to where you were");
 }
 
@@ -112,7 +115,8 @@ void note_school(nlohmann::json& out)
     out["school_mark"] = std::move(s.mark);
     out["school_colours"] = std::move(s.colours);
     out["school_terms"] = s.terms.size() == 1 ? s.terms.front() : std::string();
-    out["school_has_sellers"] = s.terms.size() > 1;
+    out["school_sellers"] =
+        s.terms.size() > 1 ? slices::page_with(slices::page_role::shop).path : std::string();
 }
 
 // `common` holds all navigation entries.
@@ -217,6 +221,8 @@ nlohmann::json pages::common_data(std::string_view language, const std::vector<p
     nlohmann::json out;
     out["lang"] = language;
     out["here"] = "/";
+    for (const auto& name : slices::enabled_modules())
+        out["with_module"][name] = true;
     for (const auto& [name, path] : asset_paths_) {
         auto key = name;
         std::replace(key.begin(), key.end(), '.', '_');

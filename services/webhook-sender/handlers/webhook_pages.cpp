@@ -12,6 +12,7 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -79,6 +80,14 @@ webhook_settings checked(const context& d, webhook_settings typed)
     return typed;
 }
 
+bool is_published(std::string_view type)
+{
+    const auto prefix = std::string(type) + ".";
+    return std::ranges::any_of(slices::enabled(), [&](const auto& slice) {
+        return std::ranges::any_of(slice.publishes, [&](const auto& key) { return key.starts_with(prefix); });
+    });
+}
+
 // The fields of the form, filled with `now`.
 nlohmann::json form_data(const page_words& words, const visitor& who,
     const std::vector<course_title>& courses, const webhook_settings& now)
@@ -91,19 +100,23 @@ nlohmann::json form_data(const page_words& words, const visitor& who,
         if (may.covers(right::exports, c.course_id))
             out["courses"].push_back(
                 {{"value", c.course_id}, {"text", c.title}, {"chosen", now.course_id == c.course_id}});
+    // The events of a disabled module are shown only if the webhook has them, so that saving does not drop them.
+    const auto is_offered = [&](std::string_view type) {
+        return is_published(type) || now.types.contains(std::string(type));
+    };
     auto single = now.types; // those that no ticked preset stands for
     for (const auto& p : presets) {
         const auto types = p.types();
         const bool is_ticked = std::ranges::includes(now.types, types);
         if (is_ticked)
             std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
-        if (may.covers(p.needs, std::nullopt))
+        if (may.covers(p.needs, std::nullopt) && std::ranges::all_of(types, is_offered))
             out["presets"].push_back({{"field", p.field}, {"name", words.text(p.name)},
                 {"help", words.text(p.help)}, {"ticked", is_ticked}});
     }
     out["singles_open"] = !single.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
-        if (may.covers(right_for(type), std::nullopt))
+        if (may.covers(right_for(type), std::nullopt) && is_offered(type))
             out["types"].push_back({{"type", type}, {"text", words.text(events::title_of(type))},
                 {"ticked", single.contains(std::string(type))}});
     return out;

@@ -11,6 +11,7 @@
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/refill.hpp"
 #include "coursegate/site/typed_time.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -113,7 +114,7 @@ async::task<http::response> draw_show_form(const context& d, const visitor& who,
         else {
             f.courses = site::course_titles(tx, site::rights_of(who).changed_courses());
             f.typed = blank_show(tx, words, who, f.courses.empty() ? 0 : f.courses.front().course_id);
-            if (request.query.get("where") == "stream")
+            if (request.query.get("where") == "stream" && slices::is_enabled("stage"))
                 make_stream_at_hand(f.typed);
         }
         return f;

@@ -12,6 +12,7 @@
 #include "coursegate/site/typed_money.hpp"
 #include "coursegate/site/written.hpp"
 #include "coursegate/site/zones.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -101,6 +102,13 @@ std::string needed_line(const std::string& text, const std::string& field, std::
     return out;
 }
 
+void require_stage_if_live(const show& s)
+{
+    if (s.is_live && !slices::is_enabled("stage"))
+        throw site::wrong(
+            "is_live", say("Live streams are not enabled on this site. Ask its administrator."));
+}
+
 // Cleans the texts, and drops what the show's kind of place has no use for.
 void clean_show(show& s)
 {
@@ -110,6 +118,7 @@ void clean_show(show& s)
     s.join_url = s.is_online && !s.is_live ? site::written_line(s.join_url, "join_url", 500) : std::string();
     if (!s.join_url.empty() && !site::is_web_address(s.join_url))
         throw site::wrong("join_url", say("Paste the whole link, beginning with https://."));
+    require_stage_if_live(s);
     if (!site::is_time_zone(s.time_zone))
         throw site::invalid("time_zone", "A time zone is named as Europe/Moscow is.");
     if (s.audience != "tickets" && s.audience != "course")
@@ -397,6 +406,7 @@ show announce_show(
         return before;
     if (before.is_over(base::now()))
         throw site::wrong("starts_at", say("This time has passed."));
+    require_stage_if_live(before); // It may have been disabled since the draft was saved.
     auto s = before;
     s.state = "announced";
     site::write_audit(tx, "box-office", by, "show.change", target_of_show(s), {{"state", before.state}},

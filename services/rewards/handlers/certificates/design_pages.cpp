@@ -21,6 +21,7 @@
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/role.hpp"
 #include "coursegate/site/school.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -235,7 +236,9 @@ http::response draw_design(const context& d, const visitor& who, const base::uui
         {"has_signature", view.saved && view.saved->signature}, {"is_unused", view.is_unused},
         {"asks_again", asks_again}, {"counted", view.typed.counted}});
     const auto of_sales = site::rights_of(who, site::right::sales);
+    // If billing was disabled before a price was set, the author can still make the certificate free.
     data["may_sell"] =
+        (slices::is_enabled("billing") || !view.typed.is_sold.empty()) &&
         std::ranges::all_of(view.typed.courses, [&](auto course_id) { return of_sales.changes(course_id); });
     if (view.saved)
         data["sale"] = sale_box(view.offer, who, view.saved->courses.front(), true);

@@ -4,6 +4,7 @@
 #include "storage/sales/offers.hpp"
 
 #include "coursegate/site/visitor.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,12 +13,13 @@
 
 namespace coursegate::rewards {
 
-// The value of `sale`; null for an item that is no goods. `course_id` is the course that sells the item.
+// The value of `sale`; null for an item that is not for sale. `course_id` is the course that sells the item.
 // `is_required`: students get no certificate without the purchase, so a sale that does not work is an error.
 inline nlohmann::json sale_box(
     const item_offer& o, const site::visitor& who, std::int64_t course_id, bool is_required)
 {
-    if (!o.is_goods)
+    const bool has_shop = slices::is_enabled("billing");
+    if (!o.is_goods || (!has_shop && !is_required))
         return nullptr;
     const auto* state = !o.product_id    ? "lacks_product"
                         : !o.is_on_sale  ? "is_off_sale"
@@ -26,8 +28,9 @@ inline nlohmann::json sale_box(
                                          : "is_selling";
     const auto path = !o.product_id ? "/admin/sales/new-product?item=" + base::to_string(o.item_id)
                                     : "/admin/sales/products/" + base::to_string(*o.product_id);
+    const bool may_sell = has_shop && site::rights_of(who, site::right::sales).changes(course_id);
     return {{state, true}, {"is_required", is_required}, {"is_stuck", is_required && !o.can_be_paid},
-        {"sale_path", site::rights_of(who, site::right::sales).changes(course_id) ? path : std::string()}};
+        {"sale_path", may_sell ? path : std::string()}};
 }
 
 } // namespace coursegate::rewards
