@@ -2,7 +2,6 @@
 theme, nothing wider than a phone or than a window at 200 %, no complaint of the browser. A route that this test does
 not know how to open fails it. No form loses what was typed, and no refusal loses its frame (dead_ends.mjs). With --docs
 the pictures of docs/pictures are made anew."""
-import json
 import re
 import types
 import uuid
@@ -16,7 +15,8 @@ from support.door import add_door
 from support.media import Media
 from support.node import PICTURES, run_node
 from support.publisher import add_post
-from support.world import COURSE, ROOT, eventually, free_port
+from support.site_walk import page_routes
+from support.world import COURSE, eventually, free_port
 
 QUEUE = "boomstream-grant.passes"
 
@@ -88,17 +88,7 @@ def add_box_office(world, admin, giver):
 
 @pytest.mark.timeout(4000)
 def test_every_page_is_accessible_and_fits_the_screen(world, docs):
-    table = (ROOT / "services" / "web-gateway" / "routes.cpp").read_text()
     behind = [daemon for daemon in services.daemons() if "INNER_PORT" in services.settings(daemon)]
-    routes = re.findall(r'\{"GET", "([^"]+)"', table)
-    for daemon in behind:
-        declared = json.loads((ROOT / "services" / daemon / "slice.json").read_text())["routes"]
-        routes += [
-            route["path"]
-            for route in declared
-            if route["method"] == "GET" and route["for"] not in ("tools", "providers")
-        ]
-    routes = [path for path in routes if not path.startswith("/v1/")]
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     media = Media(world)  # the pages of a live stream ask an edge for the chat
     world.start_all(
@@ -184,7 +174,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world, docs):
         "student": ids[2],
         "other": ids[3],
         "redrive": redrive,
-        "routes": routes,
+        "routes": page_routes(),
         "notices": notices,
         "letter": letter["broadcast_id"],
         "others": others,

@@ -3,21 +3,20 @@
 The pages and screens come from the daemons' route tables, so a new one is opened too, or fails the test until it is
 given its parameters. The times come from the daemons' own log of slow statements, which includes their background jobs.
 """
-import base64
 import collections
-import html
 import json
 import re
 import urllib.error
-import urllib.parse
 import urllib.request
 import uuid
 
 import pytest
 
+from support import slices
+from support.bot_walk import BotWalk
 from support.large_school import DAEMONS, LargeSchool
-from support.phone import Phone
 from support.site_data import FIRST
+from support.site_walk import SEARCHES, features_of, variants_on
 from support.world import COURSE, ROOT, World, eventually
 
 pytestmark = [pytest.mark.long("large-school"), pytest.mark.optimised]
@@ -25,8 +24,6 @@ pytestmark = [pytest.mark.long("large-school"), pytest.mark.optimised]
 STUDENTS = 100_000
 MAX_STATEMENT_MS = 2000
 AUDIENCES = ("everybody", "stuck", "away", "finishing", "quiet_7", "passed_{lesson}", "unpassed_{lesson}")
-SEARCHES = ("Student", "student.4711@example.org")  # One finds everybody, and the other finds one person.
-MAX_OPTIONS = 8  # A longer list of a filter holds values of one kind, such as the audit log's actions.
 STAFF = ("owner", "administrator")
 
 # The value of a route's parameter, by the path before it. The names in braces are keys of LargeSchool.ids.
@@ -73,25 +70,6 @@ FILES = {
     "/admin/work/tasks/{id}/file",
 }
 FORBIDDEN = {"owner": {"/admin/school"}, "administrator": set()}
-
-# Buttons that only a notification has, or a screen in a state that this school is not in.
-UNLINKED_BUTTONS = (
-    "buy_{product}_100",
-    "cast_show_{broadcast}",
-    "link",
-    "reply_{question}",
-    "site",
-    "staff_back_0",
-    "staff_incident",
-    "staff_open_{student}_{course}_{lesson}",
-    "staff_close_{student}_{course}_{lesson}",
-    "staff_posts",
-    "staff_post_{post}",
-    "staff_postyes_{post}",
-    "staff_postno_{post}",
-    "staff_postend_{post}",
-    "stop",
-)
 
 
 class SlowStatements:
@@ -160,8 +138,8 @@ def staff_routes():
     table = (ROOT / "services/web-gateway/routes.cpp").read_text()
     routes = re.findall(r'\{"GET", "([^"]+)",\s*\{?for_(?:staff|roles)\(', table)
     assert set(re.findall(r'"GET",\s*"(/admin[^"]*)"', table)) <= set(routes) and "/admin" in routes
-    for file in sorted(ROOT.glob("services/*/slice.json")):
-        for route in json.loads(file.read_text()).get("routes", []):
+    for declared in slices.declarations().values():
+        for route in declared.get("routes", []):
             if route["method"] == "GET" and route["for"] not in ("anybody", "students", "tools", "providers"):
                 routes.append(route["path"])
     return [route for route in routes if route not in FILES]
@@ -177,11 +155,6 @@ def url_of(route, ids):
     return (f"{path}?{QUERIES[route]}" if route in QUERIES else path).format(**ids)
 
 
-def without_ids(text):
-    """Two links or buttons that differ only in ids and numbers lead to the same statements."""
-    return re.sub(r"[0-9a-f-]{36}|[A-Za-z0-9+/]{22,}|\d+", "#", text)
-
-
 def open_page(visitor, url):
     """Returns the status and the text. An event stream never ends, so it is not read."""
     opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(visitor.cookies))
@@ -192,29 +165,6 @@ def open_page(visitor, url):
             return response.status, "" if is_stream else response.read().decode(errors="replace")
     except urllib.error.HTTPError as error:
         return error.code, ""
-
-
-def variants_on(page, url):
-    """The URLs of the page's filters, searches and further pages."""
-    for link in re.findall(r'href="((?:/admin[^"?]*)?\?[^"#]+)', page):
-        yield urllib.parse.urljoin(url, html.unescape(link))
-    for attributes, form in re.findall(r'<form(?![^>]*method="post")([^>]*)>(.*?)</form>', page, re.DOTALL):
-        action = re.search(r'action="([^"?#]+)', attributes)
-        hidden = dict(re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', form))
-        choices = [(name, SEARCHES) for name in re.findall(r'<input(?=[^>]*type="search")[^>]* name="(\w+)"', form)]
-        for name, options in re.findall(r'<select[^>]* name="(\w+)"(.*?)</select>', form, re.DOTALL):
-            choices.append((name, re.findall(r'value="([^"]+)"', options)[:MAX_OPTIONS]))
-        for name, values in choices:
-            for value in values:
-                query = urllib.parse.urlencode({**hidden, name: value})
-                yield f"{html.unescape(action[1]) if action else url.partition('?')[0]}?{query}"
-
-
-def features_of(url):
-    """A URL is worth opening if it has a query parameter that its page has not been opened with yet."""
-    path, _, query = url.partition("?")
-    page = tuple(map(without_ids, path.split("/")))
-    return {(page, name, without_ids(value)) for name, value in urllib.parse.parse_qsl(query)}
 
 
 def test_every_absent_student_is_noted(school, slow):
@@ -257,73 +207,6 @@ def test_every_staff_page(school, slow, ids, role):
     assert not unexpected, json.dumps(unexpected, indent=2)
 
 
-def bot_table(file, name):
-    source = (ROOT / "services/telegram-bot/handlers" / file).read_text()
-    size, entries = re.search(rf"(\d+)> {name}\{{\{{(.*?)\}}\}};", source, re.DOTALL).groups()
-    words = re.findall(r'\{"(\w+)",', entries)
-    assert len(words) == int(size)
-    return words
-
-
-def in_button(value):
-    return base64.b64encode(uuid.UUID(value).bytes).decode().rstrip("=") if isinstance(value, str) else value
-
-
-class BotWalk:
-    """Presses one button of each kind that the bot shows, and answers the bot's questions."""
-
-    def __init__(self, world, telegram_id, slow):
-        self.world, self.phone, self.slow = world, Phone(world, telegram_id), slow
-        self.pressed = set()
-
-    def send(self, text):
-        self._explore(text, lambda: self.phone.send(text))
-
-    def press(self, data):
-        if without_ids(data) not in self.pressed:
-            self.pressed.add(without_ids(data))
-            press = {"user": self.phone.id, "message": self.phone.messages()[-1]["message_id"], "data": data}
-            self._explore(data, lambda: self.world.control("POST", "/telegram/press", press))
-
-    def _explore(self, what, act):
-        question = self._open_question()
-        buttons = self._take_turn(what, act)
-        while (asked := self._open_question()) and asked != question:
-            question = asked
-            buttons += self._take_turn(f"the answer to {what}", lambda: self.phone.send(SEARCHES[0]))
-        for data in buttons:
-            self.press(data)
-
-    def _open_question(self):
-        return self.world.sql("select step, data from telegram.dialogues where chat_id = %s", self.phone.id)
-
-    def _take_turn(self, what, act):
-        """Returns the buttons of the bot's new and changed messages."""
-        sql, chat, before = self.world.sql, self.phone.id, self.phone.messages()
-        last = sql("select coalesce(max(update_id), 0) from telegram.updates")[0][0]
-        act()
-        handled = (
-            "select failure from telegram.updates where chat_id = %s and update_id > %s and handled_at is not null"
-        )
-        ((failure,),) = eventually(120, f"the bot has handled {what}", lambda: sql(handled, chat, last), every=0.02)
-        self.slow.collect(what)
-        assert failure is None, what
-        unsent = "select 1 from telegram.messages where chat_id = %s and lane = 0 and state in ('waiting', 'sending')"
-        eventually(60, f"the bot has responded to {what}", lambda: not sql(unsent, chat), every=0.02)
-        changed = [message for message in self.phone.messages() if message not in before]
-        return [data for message in changed for _, kind, data in Phone.buttons(message) if kind == "callback_data"]
-
-
 @pytest.mark.parametrize("role", STAFF)
 def test_every_bot_screen(school, slow, ids, role):
-    walk = BotWalk(school.world, school.promote_student(role), slow)
-    for command in bot_table("routes.cpp", "commands"):
-        walk.send(f"/{command}")
-    for button in UNLINKED_BUTTONS:
-        walk.press(button.format(**{name: in_button(value) for name, value in ids.items()}))
-
-    screens = bot_table("routes.cpp", "buttons")
-    screens += [f"staff_{word}" for word in bot_table("staff/menu.cpp", "screens")]
-    screens += [f"cast_{word}" for word in bot_table("broadcasts/dialogue.cpp", "steps")]
-    missed = [screen for screen in screens if not any(f"{data}_".startswith(f"{screen}_") for data in walk.pressed)]
-    assert not missed, f"no button has led to {missed}; add them to UNLINKED_BUTTONS"
+    BotWalk(school.world, school.promote_student(role), slow.collect).open_every_screen(ids)

@@ -60,23 +60,15 @@ class LargeSchool:
         telegram_id = self.students.on_telegram(nth + 1)[nth]
         user = self._value("select id::text from accounts.users where telegram_id = %s", telegram_id)
         self.world.gateway("PUT", f"/v1/users/{user}/roles", {**grant, "reason": "helps out"})
-        self._pass_second_factor(user)
+        self.world.pass_second_factor(user)
         return telegram_id
 
     def sign_in(self, role):
         """Returns the "owner" or the "administrator" as a Visitor."""
         visitor = self.world.visitor({"owner": OWNER, "administrator": ADMINISTRATOR}[role])
-        self._pass_second_factor(self.ids[role])
+        self.world.pass_second_factor(self.ids[role])
         self.world.sql("update accounts.imports set user_id = %s", self.ids[role])  # Only its author sees an import.
         return visitor
-
-    def _pass_second_factor(self, user):
-        self.world.sql(
-            "insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)"
-            " values (%s, '', now(), now() + interval '12 hours')",
-            user,
-        )
-        self.world.sql("update accounts.sessions set factor_at = now() where user_id = %s", user)
 
     def _start_daemons(self):
         """One by one: if all ran their first jobs at once, a statement's time would be mostly its wait for a core."""
