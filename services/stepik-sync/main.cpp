@@ -2,14 +2,15 @@
 #include "clients/stepik_client.hpp"
 #include "config.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "handlers/on_course_connected.hpp"
-#include "handlers/on_questions_wanted.hpp"
 #include "handlers/on_structure_sync_due.hpp"
 #include "handlers/on_sweep_page_due.hpp"
 #include "handlers/on_sync_requested.hpp"
 #include "handlers/poller.hpp"
 #include "handlers/timers.hpp"
 #include "handlers/work.hpp"
+#include "integrations/rewards/on_questions_wanted.hpp"
 
 int main(int argc, char** argv)
 try {
@@ -57,8 +58,8 @@ try {
         on_structure_sync_due{stepik, structure, watch, keys});
     subscriptions.on<events::course_connected>(
         "stepik-sync.work", "stepik_sync.on_course_connected", on_course_connected{structure});
-    subscriptions.on<events::questions_wanted>(
-        "stepik-sync.work", "stepik_sync.on_questions_wanted", on_questions_wanted{stepik, database, keys});
+    if (slices::is_enabled("rewards"))
+        register_exam_questions(subscriptions, {stepik, database, keys});
 
     daemon.every(std::chrono::seconds(10), "unlinked-tokens", [&tokens] { return tokens.delete_unlinked(); });
     work_brake brake{budget, sweeps};

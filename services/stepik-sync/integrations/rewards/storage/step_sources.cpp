@@ -1,4 +1,4 @@
-#include "storage/step_sources.hpp"
+#include "integrations/rewards/storage/step_sources.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "storage/course_columns.hpp"

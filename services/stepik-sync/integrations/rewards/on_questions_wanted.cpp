@@ -1,7 +1,7 @@
-#include "handlers/on_questions_wanted.hpp"
+#include "integrations/rewards/on_questions_wanted.hpp"
 
 #include "handlers/connection_watch.hpp"
-#include "storage/step_sources.hpp"
+#include "integrations/rewards/storage/step_sources.hpp"
 
 #include "coursegate/log/log.hpp"
 
@@ -50,6 +50,12 @@ async::task<events::verdict> on_questions_wanted::operator()(
     };
     co_await db.transact(save);
     co_return events::verdict::ack();
+}
+
+void register_exam_questions(events::subscriptions& subscriptions, const on_questions_wanted& handler)
+{
+    subscriptions.on<events::questions_wanted>(
+        "stepik-sync.questions", "stepik_sync.on_questions_wanted", handler);
 }
 
 } // namespace coursegate::stepik_sync

@@ -24,4 +24,6 @@ struct on_questions_wanted
         const events::questions_wanted& e, events::message_context& context) const;
 };
 
+void register_exam_questions(events::subscriptions& subscriptions, const on_questions_wanted& handler);
+
 } // namespace coursegate::stepik_sync
