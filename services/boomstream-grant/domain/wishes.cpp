@@ -150,7 +150,7 @@ private:
         auto out = way_in(v, l, previous);
         if (e.since > out.since) // the entitlement was the last condition met
             out = {out.because, e.since, false, {}};
-        out.entitled_by = e.slice;
+        out.entitled_by = e.source == canary_source ? e.source : e.slice;
         return out;
     }
 

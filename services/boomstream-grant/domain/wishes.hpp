@@ -19,6 +19,9 @@
 
 namespace coursegate::boomstream_grant {
 
+// The source of an entitlement that only tests whether videos open. Its grants have this as `entitled_by`.
+inline constexpr const char* canary_source = "canary";
+
 using courses::reason;
 
 // --- What goes in ------------------------------------------------------------------------------------------

@@ -1,5 +1,7 @@
 #include "storage/issued_grants.hpp"
 
+#include "domain/wishes.hpp"
+
 #include "coursegate/events/grant_failed.hpp"
 #include "coursegate/events/grant_issued.hpp"
 #include "coursegate/events/grant_revoked.hpp"
@@ -28,7 +30,7 @@ E about(const pqxx::row& row)
 template <class E>
 void tell(news& to, const pqxx::row& row, const E& e)
 {
-    if (get_optional<std::string>(row, "entitled_by") != "monitor")
+    if (get_optional<std::string>(row, "entitled_by") != canary_source)
         to.push_back(events::wrap(service_name, e));
 }
 

@@ -11,7 +11,7 @@ namespace coursegate::boomstream_grant {
 
 inline constexpr std::string_view service_name = "boomstream-grant";
 
-// They tell of the grant, unless it is a trial: what opens by monitor's word alone is nobody's news (access.v_trials).
+// They tell of the grant, unless it is a trial: what opens only for the canary is nobody's news (access.v_trials).
 // `grant` has the columns of access.grants; for tell_revoked also `for_student`, of the last request to revoke it.
 using news = std::vector<events::envelope>;
 void tell_issued(news& to, const pqxx::row& grant);
