@@ -2422,6 +2422,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+# module stage
   /v1/courses/{course_id}/uploads:
     parameters:
       - $ref: '#/components/parameters/CourseId'
@@ -2459,6 +2460,7 @@ paths:
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
+# end module
 
   /v1/courses/{course_id}/team:
     parameters:

@@ -22,7 +22,6 @@
 #include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_pages.hpp"
 #include "handlers/catalog/probe_pages.hpp"
-#include "handlers/catalog/recording_uploads.hpp"
 #include "handlers/catalog/rule_pages.hpp"
 #include "handlers/catalog/rules_api.hpp"
 #include "handlers/catalog/subscription_pages.hpp"
@@ -49,7 +48,6 @@
 #include "handlers/people/erasure.hpp"
 #include "handlers/people/imports.hpp"
 #include "handlers/people/invitation.hpp"
-#include "handlers/people/invitation_letters.hpp"
 #include "handlers/people/leavers.hpp"
 #include "handlers/people/let_in_again.hpp"
 #include "handlers/people/merge.hpp"
@@ -96,6 +94,7 @@
 #include "handlers/student/pictures.hpp"
 #include "handlers/student/player.hpp"
 #include "handlers/student/watching.hpp"
+#include "integrations.hpp"
 
 #include "coursegate/site/role.hpp"
 
@@ -216,8 +215,6 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/v1/courses/{course_id}/try-keys",
             tools(courses, reach::a_course, right::owner, try_keys_route)},
         {"GET", "/v1/courses/{course_id}/videos", tools(read, reach::a_course, right::course, videos_route)},
-        {"POST", "/v1/courses/{course_id}/uploads",
-            for_tools(g, {courses, reach::a_course, true, right::course}, recording_upload_route)},
         {"PUT", "/v1/courses/{course_id}/subscriptions/{code}",
             tools(courses, reach::a_course, right::course, put_subscription_route)},
         {"PUT", "/v1/courses/{course_id}/lessons/{lesson_id}/media",
@@ -409,7 +406,6 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/students/imports/{id}", for_staff(g, right::owner, one_import_page)},
         {"POST", "/admin/students/imports/{id}", for_staff(g, right::owner, start_import_form)},
         {"POST", "/admin/students/imports/{id}/letters", for_staff(g, right::owner, import_letters_form)},
-        {"POST", "/admin/guest-letters/{id}", for_staff(g, right::free_access, guest_letter_form)},
         {"GET", "/admin/students/imports/{id}/csv", for_staff(g, right::owner, import_csv)},
         {"GET", "/admin/students/{id}", for_staff(g, right::students, student_page)},
         {"POST", "/admin/students/{id}/lessons", for_staff(g, right::students, student_lessons_form), a_list},
@@ -495,8 +491,6 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/admin/courses/{course_id}/media/lesson", for_staff(g, right::course, media_lesson_form),
             a_list},
         {"POST", "/admin/courses/{course_id}/media/codes", for_staff(g, right::course, media_codes_form)},
-        {"POST", "/admin/courses/{course_id}/media/upload",
-            for_staff(g, right::course, recording_upload_form)},
         {"GET", "/admin/courses/{course_id}/media/csv", for_staff(g, right::course, media_csv)},
         {"GET", "/admin/courses/{course_id}/media/choice", for_staff(g, right::course, media_choice_page)},
         {"POST", "/admin/courses/{course_id}/media/choice", for_staff(g, right::course, media_choice_form),
@@ -590,6 +584,9 @@ std::vector<http::route> routes(gateway& g)
     for (const auto& [method, pattern, way, body_limit] : table)
         out.push_back({method, pattern, way.handler, body_limit > 0 ? body_limit : way.body_limit,
             way.deadline, admit_known(g)});
+    for (const auto& added : enabled_integrations(g).routes)
+        out.push_back(
+            {added.method, added.pattern, added.handler, by_people, added.deadline, admit_known(g)});
     return out;
 }
 

@@ -1,4 +1,4 @@
-// The whole HTTP API of web-gateway: one table, in routes.cpp.
+// The whole HTTP API of web-gateway: one table, in routes.cpp, and the routes of integrations.hpp.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"

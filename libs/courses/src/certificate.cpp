@@ -1,7 +1,6 @@
 #include "coursegate/courses/certificate.hpp"
 
 #include <string_view>
-#include <utility>
 
 namespace coursegate::courses {
 
@@ -11,18 +10,15 @@ std::optional<told_certificate> tell_certificate(
     using texts::say;
     if (!c)
         return std::nullopt;
-    const auto told = [&](std::string_view sentence, std::string_view action,
-                          std::string path = "/certificates") {
-        return told_certificate{c->state, say_it.text(sentence), say_it.text(action), std::move(path)};
+    const auto told = [&](std::string_view sentence, std::string_view action) {
+        return told_certificate{c->state, say_it.text(sentence), say_it.text(action), c->path};
     };
     if (c->state == "issued")
-        return told(
-            say("Your certificate is ready."), say("Open the certificate"), "/certificates/" + c->code);
+        return told(say("Your certificate is ready."), say("Open the certificate"));
     if (c->state == "withdrawn")
-        return told(say("Your certificate has been withdrawn."), say("See why"), "/certificates/" + c->code);
-    if (c->missing == "exam" && !c->exam_id.empty())
-        return told(
-            say("Pass the exam to get your certificate."), say("Go to the exam"), "/exams/" + c->exam_id);
+        return told(say("Your certificate has been withdrawn."), say("See why"));
+    if (c->missing == "exam")
+        return told(say("Pass the exam to get your certificate."), say("Go to the exam"));
     if (c->missing == "purchase")
         return told(
             say("You have earned a certificate, which is sold separately."), say("Get the certificate"));

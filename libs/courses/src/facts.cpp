@@ -23,12 +23,14 @@ constexpr db::statement select_students{"student.courses", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, ends.access_until, reserved_since,
         reserved_path, reserved_not, h.ok as reading_ok,
-        c.course_id in (select course_id from rewards.v_certified_courses) as is_certified, concat_ws(' ', c.map_version, h.last_structure_at,
+        award_path, concat_ws(' ', c.map_version, h.last_structure_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
       from catalog.v_course_heads c left join learning.v_course_health h on h.course_id = c.course_id
       left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
           coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
         from access.v_reserved_courses order by course_id, since) reserved on reserved.course_id = c.course_id
+      left join (select course_id, min(path) as award_path from catalog.v_award_courses group by course_id) awarded
+        on awarded.course_id = c.course_id
       left join catalog.v_access_ends ends on ends.course_id = c.course_id)
     select u.user_id, u.stepik_user_id, u.has_code,
       array(select course_id from learning.v_token_courses where not exists (
@@ -45,9 +47,9 @@ constexpr db::statement select_students{"student.courses", R"(
         (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = u.stepik_user_id
             and course_id = c.course_id and requested_at > now() - interval '10 minutes'
           order by requested_at desc limit 1) as last_check,
-        (select array[state, code, coalesce(missing[1], ''), coalesce(exam_id::text, '')] from rewards.v_certificates
+        (select array[state, path, coalesce(missing, '')] from accounts.v_awards
           where user_id = u.user_id and c.course_id = any (courses)
-          order by state = 'withdrawn', state = 'earned', earned_at desc, code limit 1) as certificate,
+          order by state = 'withdrawn', state = 'earned', earned_at desc, path limit 1) as certificate,
         done.*, given.*, had.*, seen.*
       from heads c left join learning.v_enrolments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
@@ -141,9 +143,9 @@ student_course read_course(const pqxx::row& r)
     if (const auto ok = db::get_optional<bool>(r, "reading_ok"))
         out.reading.emplace().ok = *ok;
     if (const auto c = db::get_optional<std::vector<std::string>>(r, "certificate"))
-        out.certificate = course_certificate{c->at(0), c->at(1), c->at(2), c->at(3)};
-    else if (db::get<bool>(r, "is_certified") && out.enrolment && !out.enrolment->is_teacher)
-        out.certificate = course_certificate{"offered"};
+        out.certificate = course_certificate{c->at(0), c->at(1), c->at(2)};
+    else if (!r["award_path"].is_null() && out.enrolment && !out.enrolment->is_teacher)
+        out.certificate = course_certificate{"offered", db::get<std::string>(r, "award_path")};
     return out;
 }
 

@@ -1,6 +1,7 @@
 #include "coursegate/courses/told.hpp"
 
 #include "coursegate/courses/words.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <algorithm>
 #include <array>
@@ -16,7 +17,6 @@ constexpr std::chrono::hours fresh_for{24};
 constexpr std::int64_t most_seconds = 10;
 // How long the end of a purchase is news to a student who still has videos to watch.
 constexpr std::chrono::days lapse_is_news_for{14};
-constexpr std::string_view seller = "billing"; // the service whose entitlements are purchases
 
 std::optional<base::time_point> opened_at(const trail& t)
 {
@@ -207,7 +207,7 @@ private:
         each_lesson(view_, c, [&](const seen_lesson& l) {
             const auto& about = l.t.lesson;
             if (out.modules.empty() || out.modules.back().module_id != about.module_id)
-                out.modules.push_back(begin_module(about));
+                out.modules.push_back(begin_module(c, about));
             auto& m = out.modules.back();
             const auto& shown = m.lessons.emplace_back(lesson(l));
             consider(l, shown, first);
@@ -243,11 +243,12 @@ private:
             return;
         auto& lapse = out.lapse.emplace();
         lapse.sentence = text(say("Your access ended on {date}."), {{"date", voice_.day(*last->revoked_at)}});
-        const bool was_bought = last->lent_by == seller;
+        const auto shop = slices::page_with(slices::page_role::shop);
+        const bool was_bought = !shop.path.empty() && last->lent_by == shop.service;
         if (c.course.reserved)
             lapse.link = c.course.reserved->path;
         else if (was_bought)
-            lapse.link = "/shop?course=" + std::to_string(c.course.id);
+            lapse.link = shop.path + "?course=" + std::to_string(c.course.id);
         if (lapse.link.empty())
             return;
         lapse.action = text(was_bought ? say("Buy again") : say("Buy"));
@@ -256,9 +257,11 @@ private:
             out.card.reset();
     }
 
-    static told_module begin_module(const courses::lesson& first)
+    static told_module begin_module(const student_course& c, const courses::lesson& first)
     {
         told_module out;
+        const auto is_inside = [&](const auto& l) { return l.lesson.module_id == first.module_id; };
+        out.lessons.reserve(static_cast<std::size_t>(std::ranges::count_if(c.syllabus->lessons, is_inside)));
         out.module_id = first.module_id;
         out.title = first.module_title.empty() ? std::to_string(first.module_id) : first.module_title;
         return out;

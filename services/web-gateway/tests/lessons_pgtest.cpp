@@ -92,29 +92,32 @@ TEST_CASE("a lesson is a place: the lessons beside it, the next video at its end
     CHECK(page.says("action=\"/lessons/502/watch\" data-view="));
     CHECK_FALSE(page.says("id=\"homework\""));
 
-    c.g.sql(
-        "insert into fixture.v_goods values ('fulfilment', gen_random_uuid(), 5, 'Reviews', '/work?package=p');"
-        "insert into fixture.v_bought_goods select gen_random_uuid(), '" +
-        c.anna +
-        "', item_id, 5, now(), null from fixture.v_goods;"
-        "insert into fixture.v_lesson_tasks select who, 5, 501, 7, 'loops.py', 'done', said, now(), '/work?task=t',"
-        " '/work?package=p&reply_to=t' from (values ('" +
-        c.anna + "'::uuid, 'Use <b>for</b>.'), (gen_random_uuid(), 'Of another student')) v (who, said)");
+    c.g.sql(R"(
+    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+      values ('00000000-0000-7000-8000-000000000001', 5, 'Reviews', 1, 60, 1, 0);
+    create table fixture.v_bought_goods (like billing.v_bought_goods);
+    create or replace view billing.v_bought_goods as table fixture.v_bought_goods;
+    insert into fixture.v_bought_goods select gen_random_uuid(), id, package_id, 5, now()
+      from accounts.users, fulfilment.packages where first_name = 'Anna';
+    create table fixture.tasks (like accounts.v_homework_tasks);
+    create or replace view accounts.v_homework_tasks as table fixture.tasks;
+    insert into fixture.tasks select 'fulfilment', who, 5, 501, 7, 'loops.py', 'done', said, now(), '/work?task=t',
+      '/work?package=' || item_id || '&reply_to=t' from fixture.v_bought_goods,
+      lateral (values (user_id, 'Use <b>for</b>.'), (gen_random_uuid(), 'Of another student')) v (who, said))");
     const auto sent = c.b.get("/lessons/501");
-    CHECK(sent.says("href=\"/work?package=p&amp;lesson=501\">Send your work</a>"));
+    CHECK(sent.says(
+        "href=\"/work?package=00000000-0000-7000-8000-000000000001&amp;lesson=501\">Send your work</a>"));
     CHECK(sent.says("<p>Use &lt;b&gt;for&lt;/b&gt;.</p>"));
-    CHECK(sent.says("href=\"/work?package=p&amp;reply_to=t\">Reply</a>"));
+    CHECK(sent.says("href=\"/work?package=00000000-0000-7000-8000-000000000001&amp;reply_to=t\">Reply</a>"));
     CHECK_FALSE(sent.says("Of another student"));
     CHECK_FALSE(c.b.get("/lessons/502").says("loops.py"));
 
     c.g.sql(
-        "insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)"
-        " select item_id, 5, title, 1, 60, 1, 0 from fixture.v_goods;"
         "insert into fulfilment.buyer_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"
         "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)"
         " select gen_random_uuid(), item_id, order_id, user_id, current_date from fixture.v_bought_goods");
     CHECK(c.b.get("/lessons/501").says("That is all for today."));
-    CHECK_FALSE(c.b.get("/lessons/501").says("href=\"/work?package=p"));
+    CHECK_FALSE(c.b.get("/lessons/501").says("href=\"/work?package="));
     c.g.sql("update fulfilment.buyer_days set ends_at = now()");
     CHECK(c.b.get("/lessons/501").says("Send your work"));
 

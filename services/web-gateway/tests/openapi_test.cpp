@@ -1,5 +1,6 @@
 #include "domain/refused.hpp"
 #include "gateway_parts.hpp"
+#include "handlers/boundary/api_description.hpp"
 #include "handlers/boundary/student_state.hpp"
 #include "handlers/event_log/feed_reader.hpp"
 #include "routes.hpp"
@@ -8,6 +9,7 @@
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/pages.hpp"
+#include "coursegate/slices/modules.hpp"
 #include "coursegate/testkit/openapi.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -79,4 +81,27 @@ TEST_CASE("every operation of openapi.yaml has an id, a summary and an example o
                 }
             }
         }
+}
+
+TEST_CASE("the served API description has the routes of the enabled modules, and no others", "[modules]")
+{
+    std::vector<slices::module_set> choices(1);
+    for (const auto& name : slices::all_modules())
+        choices.push_back(slices::with_required({name}));
+    for (const auto& chosen : choices) {
+        CAPTURE(chosen);
+        const slices::scoped_modules modules(chosen);
+        const auto text = enabled_api_description(site::built_in_files().at("openapi.yaml"));
+        const auto describes = [&](const std::string& path) {
+            return text.find("\n  " + path + ":\n") != text.npos;
+        };
+        CHECK(describes("/v1/courses/{course_id}/team"));
+        CHECK(describes("/v1/courses/{course_id}/uploads") == chosen.contains("stage"));
+        for (const auto& s : slices::all())
+            for (const auto& r : slices::find(s.service).routes) {
+                CAPTURE(r.path);
+                if (r.open_to == slices::audience::tools)
+                    CHECK(describes(r.path) == slices::is_enabled(s.service));
+            }
+    }
 }

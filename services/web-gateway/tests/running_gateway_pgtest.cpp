@@ -54,11 +54,6 @@ create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, le
 create table fixture.v_entitlements (slice text, user_id uuid, course_id bigint, lesson_id bigint, since timestamptz,
     until timestamptz, source text, cause text, by_rule boolean not null default false);
 create table fixture.v_reserved_courses (slice text, course_id bigint, since timestamptz, path text, free_lessons bigint[]);
-create table fixture.v_goods (slice text, item_id uuid, course_id bigint, title text, path text);
-create table fixture.v_bought_goods (order_id uuid, user_id uuid, item_id uuid, course_id bigint, since timestamptz,
-    until timestamptz);
-create table fixture.v_lesson_tasks (user_id uuid, course_id bigint, lesson_id bigint, number bigint, sent text, state text,
-    answer text, changed_at timestamptz, path text, reply_path text);
 create table fixture.v_lesson_decision (user_id uuid, course_id bigint, lesson_id bigint, open boolean, reason text,
     detail text, decided_at timestamptz, closed_by text, close_reason text, granted_by text, grant_reason text);
 create table fixture.v_provider_health (course_id bigint, ok boolean, problem text, last_ok_at timestamptz, circuit text,

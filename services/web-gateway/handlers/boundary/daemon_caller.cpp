@@ -4,7 +4,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <algorithm>
 
@@ -49,7 +49,7 @@ struct declared_call
 std::optional<declared_call> find_declared_call(
     const std::vector<std::string>& daemons, const http::request& request)
 {
-    for (const auto& slice : slices::all()) {
+    for (const auto& slice : slices::enabled()) {
         if (std::find(daemons.begin(), daemons.end(), slice.service) == daemons.end())
             continue;
         for (const auto& c : slice.calls)

@@ -96,6 +96,12 @@ bool is_in_entry(std::string_view here, std::string_view path)
     return here == path || (path != "/admin" && here.starts_with(path) && here[path.size()] == '/');
 }
 
+nlohmann::json entry_link(
+    const gateway& g, const site::visitor& who, const navigation_entry& e, const std::string& query)
+{
+    return {{"link_path", e.path + query}, {"link_title", g.pages.text(who.language, e.title)}};
+}
+
 } // namespace
 
 bool may_open(const site::visitor& who, const navigation_entry& entry)
@@ -150,6 +156,28 @@ nlohmann::json admin_frame(const gateway& g, const site::visitor& who, std::stri
     out["student_tabs"] = std::move(tabs);
     out["menu_entries"] = std::move(menu);
     out["gear_entries"] = std::move(gear);
+    return out;
+}
+
+nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int64_t course_id)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& e : g.navigation) {
+        if (e.place != menu_place::course || !may_open(who, e))
+            continue;
+        const auto may = rights_of(who, e.needs);
+        if (e.open_to == audience::staff ? may.sees(course_id) : may.changes(course_id))
+            out.push_back(entry_link(g, who, e, "?course=" + std::to_string(course_id)));
+    }
+    return out;
+}
+
+nlohmann::json student_links(const gateway& g, const site::visitor& who, const base::uuid& user_id)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& e : g.navigation)
+        if (e.place == menu_place::student && may_open(who, e))
+            out.push_back(entry_link(g, who, e, "?student=" + base::to_string(user_id)));
     return out;
 }
 

@@ -22,6 +22,11 @@ bool may_open(const site::visitor& who, const slices::navigation_entry& entry);
 // that contains the path `here` is marked.
 nlohmann::json admin_frame(const gateway& g, const site::visitor& who, std::string_view here);
 
+// The links that other daemons add to a course's tabs and to a student's page, as far as this person may open them:
+// a list of {link_path, link_title}.
+nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int64_t course_id);
+nlohmann::json student_links(const gateway& g, const site::visitor& who, const base::uuid& user_id);
+
 // Reads what is broken and which courses use which slice, so that no page has to. Until the first call, the
 // entries that depend on this stand behind the gear.
 async::task<void> follow_menu(gateway& g);

@@ -1,5 +1,8 @@
 #include "handlers/boundary/team_words.hpp"
 
+#include "coursegate/slices/modules.hpp"
+#include "coursegate/slices/page_roles.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -13,25 +16,46 @@ struct worded_right
     right name;
     std::string_view title;
     std::string_view help;
+    std::string_view help_without_shop{}; // empty: the same as `help`
 };
 
 constexpr auto worded_rights = std::to_array<worded_right>({
     {right::students, say("Students"), say("See students, write to them, open and close lessons.")},
     {right::homework, say("Homework"), say("Check the work that students send.")},
     {right::course, say("Course"), say("Change videos, rules and texts.")},
-    {right::sales, say("Sales"), say("Products, promo codes and orders, in all courses of the author.")},
+    {right::sales, say("Sales"), say("Products, promo codes and orders, in all courses of the author."),
+        say("Manage Telegram channels, in all courses of the author.")},
     {right::sign_in_links, say("Sign-in links"), say("Make a link that opens a student's account.")},
-    {right::exports, say("Exports"), say("Download tables of students and orders.")},
+    {right::exports, say("Exports"), say("Download tables of students and orders."),
+        say("Download tables of students.")},
     {right::refunds, say("Refunds"), say("Pay money back to buyers.")},
     {right::large_codes, say("Large discounts"), say("Make promo codes above 50 %.")},
-    {right::free_access, say("Free access"), say("Invite guests, give products away, make lessons free.")},
+    {right::free_access, say("Free access"), say("Invite guests, give products away, make lessons free."),
+        say("Give free access to lessons.")},
 });
 static_assert(worded_rights.size() == slices::given_rights.size());
 
+bool has_shop_page()
+{
+    return !slices::page_with(slices::page_role::shop).path.empty();
+}
+
+// False for a right that opens nothing with the enabled modules.
+bool is_right_in_use(right one)
+{
+    if (one == right::refunds || one == right::large_codes)
+        return has_shop_page();
+    if (one != right::homework && one != right::sales)
+        return true; // web-gateway's own pages need it
+    return std::ranges::any_of(slices::enabled(),
+        [&](const slices::slice& s) { return std::ranges::count(s.routes, one, &slices::route::needs) > 0; });
+}
+
 nlohmann::json right_json(const page_words& words, const worded_right& r)
 {
+    const auto help = r.help_without_shop.empty() || has_shop_page() ? r.help : r.help_without_shop;
     return {{"right", slices::to_string(r.name)}, {"right_title", words.text(r.title)},
-        {"right_help", words.text(r.help)}};
+        {"right_help", words.text(help)}};
 }
 
 } // namespace
@@ -59,7 +83,7 @@ nlohmann::json ticks_of_rights(const page_words& words, const std::set<right>& t
     const auto is_extra = [](right r) { return r > right::sales; };
     nlohmann::json out{{"has_extras", std::ranges::any_of(ticked, is_extra)}};
     for (const auto& r : worded_rights) {
-        if (is_given_per_seller(r.name) && !has_seller)
+        if (!is_right_in_use(r.name) || (is_given_per_seller(r.name) && !has_seller))
             continue;
         auto one = right_json(words, r);
         one["is_ticked"] = ticked.contains(r.name);

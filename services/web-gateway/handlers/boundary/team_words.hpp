@@ -16,6 +16,7 @@ std::string rights_in_short(const page_words& words, const std::set<right>& righ
 nlohmann::json rights_explained(const page_words& words, const std::set<right>& rights);
 
 // The checkboxes of team_ticks.part.html. Without `has_seller` the rights of a seller are left out.
+// So are rights that only a disabled module uses.
 nlohmann::json ticks_of_rights(const page_words& words, const std::set<right>& ticked, bool has_seller);
 
 } // namespace coursegate::web_gateway

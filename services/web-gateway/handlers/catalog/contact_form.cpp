@@ -41,7 +41,7 @@ async::task<http::response> contact_form(gateway& g, http::request& request, con
     co_await g.db.transact(body);
     if (!is_wrong)
         co_return http::response::redirect("/admin/courses/" + std::to_string(wish.id) + "?done=settings");
-    auto data = course_head(c, "course", who);
+    auto data = course_head(g, c, "course", who);
     data["contact"] = typed;
     data["wrong"] =
         page_words(g.pages, who)

@@ -1,6 +1,7 @@
 #include "handlers/catalog/course_pages.hpp"
 
 #include "domain/catalog/rules.hpp"
+#include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/first_steps.hpp"
@@ -199,7 +200,7 @@ std::string sentence_of_leavers(const page_words& words, int people)
         say("{n} students left the course on Stepik and still have its videos open."), people);
 }
 
-nlohmann::json course_head(const course& c, std::string_view here, const visitor& who)
+nlohmann::json course_head(const gateway& g, const course& c, std::string_view here, const visitor& who)
 {
     nlohmann::json out;
     out["course_id"] = c.id;
@@ -210,7 +211,7 @@ nlohmann::json course_head(const course& c, std::string_view here, const visitor
     const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
     out["may_change"] = rights_of(who, needed).changes(c.id);
     out["sees_course"] = rights_of(who, right::course).sees(c.id);
-    out["designs_certificate"] = rights_of(who, right::course).changes(c.id);
+    out["more_tabs"] = course_tabs(g, who, c.id);
     out["is_owner"] = rights_of(who, right::owner).changes(c.id);
     out["here_" + std::string(here)] = true;
     return out;
@@ -281,7 +282,7 @@ async::task<http::response> show_course(
     };
     const auto v = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "course", who);
+    auto data = course_head(g, v.course, "course", who);
     if (const auto done = request.query.get("done")) {
         data["done"] = words.text(*done == "settings" ? say("Saved.") : say("The keys work and are saved."));
         if (*done == "connected_noted")
@@ -361,7 +362,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
         co_return http::response::redirect(path_of_course(wish.id) + "?done=settings");
 
     const page_words words(g.pages, who);
-    auto data = course_head(there, "course", who);
+    auto data = course_head(g, there, "course", who);
     data["people"] =
         words.plural(say("{n} person has open videos in this course. They close on {day}, earlier than now."),
             say("{n} people have open videos in this course. They close on {day}, earlier than now."),

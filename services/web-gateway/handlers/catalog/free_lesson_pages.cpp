@@ -98,7 +98,7 @@ nlohmann::json free_lessons_json(const free_lesson_status& status)
 nlohmann::json free_lessons_data(const gateway& g, const visitor& who, const free_lessons_view& v)
 {
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "free", who);
+    auto data = course_head(g, v.course, "free", who);
     data["may_change"] = rights_of(who, right::free_access).changes(v.course.id);
     data["subscription_code"] = v.status.subscription_code.value_or("");
     data["ticked"] = nlohmann::json::array();

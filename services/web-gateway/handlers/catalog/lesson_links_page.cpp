@@ -38,7 +38,7 @@ async::task<http::response> lesson_links_page(gateway& g, http::request& request
     must_see(who, course_id);
     auto body = [&](db::transaction& tx) {
         const auto c = course_named(tx, course_id, "course");
-        auto out = course_head(c, "links", who);
+        auto out = course_head(g, c, "links", who);
         out["modules"] = links_by_module(tx, g, c);
         return out;
     };

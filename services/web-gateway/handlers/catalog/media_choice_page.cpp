@@ -121,7 +121,7 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
     const auto found = co_await videos_of_project(g, v);
 
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "media", who);
+    auto data = course_head(g, v.course, "media", who);
     data["media_path"] = path_of_media(id);
     if (!v.api_key)
         data["wrong"] = words.text(say("The course has no key of Boomstream's yet."));

@@ -266,7 +266,7 @@ input::sentence sentence_of_row(const refused& no)
 http::response show_media(gateway& g, const visitor& who, const media_view& v, const shown_media& what)
 {
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "media", who);
+    auto data = course_head(g, v.course, "media", who);
     data["media_path"] = path_of_media(v.course.id);
     data["wrong"] = what.wrong;
     data["done"] = what.done;

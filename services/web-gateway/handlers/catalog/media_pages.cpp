@@ -163,7 +163,7 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
     for (const auto& m : v.world.existing)
         before.emplace(std::pair(m.lesson_id, m.part), &m);
 
-    auto data = course_head(v.course, "media", who);
+    auto data = course_head(g, v.course, "media", who);
     data["media_path"] = path_of_media(v.course.id);
     data["table"] = text;
     data["mark"] = mark_of(v.world);

@@ -44,7 +44,7 @@ async::task<http::response> show_probe(gateway& g, const visitor& who, std::int6
     };
     const auto c = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
-    auto data = course_head(c, "probe", who);
+    auto data = course_head(g, c, "probe", who);
     data["wrong"] = wrong;
     data["sentence"] = probe_sentence(words, status);
     data["may_start"] = !status.is_running && rights_of(who, right::owner).changes(id);

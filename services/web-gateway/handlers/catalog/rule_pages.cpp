@@ -151,7 +151,7 @@ http::response show_rules(gateway& g, const visitor& who, const rules_view& v, c
     const std::string& wrong, const std::string& done, int status)
 {
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "rules", who);
+    auto data = course_head(g, v.course, "rules", who);
     data["rules_path"] = address_of(v.course.id);
     data["wrong"] = wrong;
     data["done"] = done;
@@ -177,7 +177,7 @@ http::response show_gains(
     gateway& g, const visitor& who, const rules_view& v, const typed_rule& typed, const rule_gains& gains)
 {
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "rules", who);
+    auto data = course_head(g, v.course, "rules", who);
     data["rules_path"] = address_of(v.course.id);
     data["place"] = typed.place;
     data["rule"] = typed.name;

@@ -113,7 +113,7 @@ async::task<nlohmann::json> subscription_page_data(gateway& g, const visitor& wh
     };
     const auto status = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
-    auto data = course_head(c, "subscription", who);
+    auto data = course_head(g, c, "subscription", who);
     data["sentence"] = subscription_summary(words, status);
     data["lacks_key"] = !c.has_boomstream_key;
     data["is_exposed"] = status.exposed_videos > 0;

@@ -430,7 +430,7 @@ std::vector<http::route> with_inner_routes(gateway& g, inner_daemons& d, std::ve
                 speak_as_older_system(out.back());
             if (r.app)
                 add_to_app(g, to, out);
-            if (r.method == "GET" && r.path == "/shop" && r.open_to == slices::audience::anybody)
+            if (r.role == slices::page_role::shop && r.open_to == slices::audience::anybody)
                 for (auto& home : own)
                     if (home.method == "GET" && home.pattern == "/")
                         home.handler = [&g, to, plain = home.handler](http::request& request) {

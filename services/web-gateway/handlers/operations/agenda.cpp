@@ -13,7 +13,7 @@
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/zones.hpp"
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -102,14 +102,14 @@ struct agenda_writer
     void add_slice_lines(db::transaction& tx, base::time_point midnight) const
     {
         std::vector<std::string> kinds, news;
-        for (const auto& s : slices::all())
+        for (const auto& s : slices::enabled())
             for (const auto& line : s.today_lines) {
                 kinds.push_back(line.kind);
                 if (line.is_news)
                     news.push_back(line.kind);
             }
         const auto rows = find_slice_rows(tx, rights_of(who, right::member), kinds, news, midnight);
-        for (const auto& s : slices::all())
+        for (const auto& s : slices::enabled())
             for (const auto& line : s.today_lines)
                 add_slice_line(line, rows);
     }

@@ -15,7 +15,8 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/school.hpp"
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/modules.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -48,25 +49,25 @@ void show_everywhere(const own_school& s)
 async::task<void> find_empty_places(gateway& g)
 {
     std::vector<std::string> empty;
-    for (const auto& s : slices::all()) {
+    const auto shop = slices::page_with(slices::page_role::shop);
+    for (const auto& s : slices::enabled()) {
         std::vector<std::string> places;
         for (const auto& one : s.navigation)
             if (one.only_for.empty() &&
                 (one.open_to == slices::audience::students || one.open_to == slices::audience::anybody))
                 places.push_back(one.path);
-        if ((s.entitles.empty() && s.goods.empty()) || places.empty())
+        const bool sells_goods = std::ranges::count(s.required_modules, shop.service) > 0;
+        if (places.empty() || !(sells_goods || s.extends("access.v_entitlements")))
             continue;
         auto look = [&](db::transaction& tx) { return opens_anything(tx, s.service); };
         const bool is_used = co_await g.db.read_once(look);
         if (!is_used)
             empty.insert(empty.end(), places.begin(), places.end());
     }
-    const auto sellers = co_await g.db.read_once(first_sellers_with_terms);
+    auto terms = co_await g.db.read_once(first_terms_pages);
     auto now = site::current_school();
     now.empty_places = std::move(empty);
-    now.terms.clear();
-    for (const auto& id : sellers)
-        now.terms.push_back("/shops/" + base::to_string(id) + "/terms");
+    now.terms = std::move(terms);
     site::set_school(std::move(now));
 }
 

@@ -11,6 +11,7 @@
 #include "handlers/operations/write_pause.hpp"
 #include "storage/access.hpp"
 #include "storage/catalog/catalog.hpp"
+#include "storage/operations/absent_daemons.hpp"
 #include "storage/operations/trouble.hpp"
 #include "storage/requests.hpp"
 
@@ -21,6 +22,7 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/slices/modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -227,6 +229,15 @@ async::task<bool> add_parked(
     co_return is_away || !queues.empty();
 }
 
+// A module with a section here watches the daemons more closely than the core can.
+bool has_health_module()
+{
+    return std::ranges::any_of(slices::enabled(), [](const slices::slice& s) {
+        return std::ranges::count(
+                   s.navigation, slices::menu_place::health, &slices::navigation_entry::place) > 0;
+    });
+}
+
 // Adds the daemons' sections to `data`. Returns whether any of them is missing or says that something is broken.
 bool add_health_sections(const std::vector<health_section>& all, nlohmann::json& data)
 {
@@ -256,6 +267,10 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
         found = {courses_seen_by(tx, may), faults_for(tx, may, most_shown),
             failures_by_cause(tx, may.seen_courses(), 0, most_shown), last_audits(tx, may.seen_courses())};
         data["writes"] = write_pause_json(tx, words, may);
+        data["absent_daemons"] = nlohmann::json::array();
+        if (!has_health_module())
+            for (const auto& name : absent_daemons(tx))
+                data["absent_daemons"].push_back({{"daemon", name}});
         return access_times_of(tx, own, hours);
     };
     const auto times = co_await g.db.snapshot(body);
@@ -279,7 +294,8 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
     if (may.repairs || !rights_of(who, right::owner).own.empty())
         has_parked = co_await add_parked(g, words, may, data);
     const auto sections = co_await health_sections(g, request, who);
-    const bool needs_somebody = add_health_sections(sections, data) || has_parked || !found.faults.empty();
+    const bool needs_somebody = add_health_sections(sections, data) || has_parked || !found.faults.empty() ||
+                                !data["absent_daemons"].empty();
     const bool is_paused = data["writes"].contains("paused");
     data["nothing_needed"] = !needs_somebody && !is_paused;
     data["all_works"] = !needs_somebody && !is_paused && data["failures"].empty();

@@ -3,13 +3,11 @@
 #include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "storage/accounts/letters.hpp"
-#include "storage/audit_log.hpp"
 #include "storage/people/invitation_letters.hpp"
 
-#include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
-#include "coursegate/site/reading.hpp"
 #include "coursegate/site/school.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -29,29 +27,14 @@ mail::queued_letter letter_of_invitation(const gateway& g, const due_invitation&
     out.text =
         out.subject + ".\n\n" +
         text(say("The videos are waiting for you. Open the link and sign in with this e-mail address:")) +
-        "\n" + g.addresses.site + with_next("/login", due.is_guest ? "/invitations" : "") + "\n\n" +
-        text(say("You don't know the sender? Then delete this letter, or block the sender:")) + "\n" +
-        g.addresses.site + "/block-sender?token=" + base::to_string(due.token) + "\n";
+        "\n" + g.addresses.site +
+        with_next("/login", due.is_guest ? slices::page_with(slices::page_role::invitations).path : "") +
+        "\n\n" + text(say("You don't know the sender? Then delete this letter, or block the sender:")) +
+        "\n" + g.addresses.site + "/block-sender?token=" + base::to_string(due.token) + "\n";
     return out;
 }
 
 } // namespace
-
-// A crash before COMMIT asks for nothing. After COMMIT, the form that is sent again asks for no second letter.
-async::task<http::response> guest_letter_form(gateway& g, http::request& request, const visitor& who)
-{
-    const auto id = path_uuid(request, "id");
-    if (!g.passwords.mails())
-        co_return g.pages.problem(404, reader_of(who));
-    sent_form(request).finish();
-    const auto by = who.acting(request);
-    auto body = [&](db::transaction& tx) {
-        const auto course = "course/" + std::to_string(invite_guest(tx, who, id));
-        write_audit(tx, by, "invitation.mail", course + "/guest/" + base::to_string(id), nullptr, nullptr);
-    };
-    co_await g.db.transact(body);
-    co_return http::response::redirect("/admin/guests/addresses/" + base::to_string(id));
-}
 
 async::task<void> mail_invitations(gateway& g)
 {

@@ -61,7 +61,7 @@ async::task<http::response> leavers_page(gateway& g, http::request& request, con
     const auto all = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
     const bool may_change = rights_of(who).changes(id);
-    auto data = course_head(c, "left", who);
+    auto data = course_head(g, c, "left", who);
     if (const auto done = request.query.get("done"))
         data["done"] = words.text(*done == "undone" ? say("Taken back: everything is as it was before.")
                                                     : say("Their videos are being closed."));

@@ -2,6 +2,7 @@
 
 #include "domain/people/given_role.hpp"
 #include "domain/refused.hpp"
+#include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/people/lesson_squares.hpp"
@@ -228,6 +229,7 @@ async::task<http::response> show_student(
     data["locale"] = u.locale;
     data["since"] = words.day(u.created_at);
     data["contacts"] = contacts_of(words, about.student);
+    data["more_links"] = student_links(g, who, id);
     data["follows"] = followed_page(id, about.explained);
     std::string roles;
     data["held_roles"] = nlohmann::json::array();

@@ -83,7 +83,7 @@ async::task<http::response> show_team(gateway& g, const visitor& who, std::int64
     };
     const auto v = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "team", who);
+    auto data = course_head(g, v.course, "team", who);
     data["done"] = above.done;
     data["wrong"] = above.error;
     if (rights_of(who, right::owner).sees(id))
@@ -162,7 +162,7 @@ async::task<http::response> team_invite_form(gateway& g, http::request& request,
     const auto text = words.text(
         say("I invite you to the team of “{course}”. Open this link within two days, sign in and accept:"),
         {{"course", c.name()}});
-    auto data = course_head(c, "team", who);
+    auto data = course_head(g, c, "team", who);
     data["link"] = link;
     data["in_short"] = rights_in_short(words, *above.ticked);
     data["letter"] = "mailto:?subject=" + base::percent_encode(words.text(say("Invitation to a team"))) +

@@ -7,6 +7,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/money.hpp"
 #include "coursegate/site/pages.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -42,13 +43,13 @@ bool is_lesson_link(std::string_view path)
     return path.starts_with("/go/");
 }
 
-// "/shop/<id>", and what is below it.
+// A product's page is "<shop>/<id>", and has more pages below it.
 std::optional<base::uuid> product_in(std::string_view path)
 {
-    constexpr std::string_view shop = "/shop/";
-    if (!path.starts_with(shop))
+    const auto shop = slices::page_with(slices::page_role::shop).path;
+    if (shop.empty() || !path.starts_with(shop + "/"))
         return std::nullopt;
-    path.remove_prefix(shop.size());
+    path.remove_prefix(shop.size() + 1);
     const auto id = base::parse_uuid(path.substr(0, path.find('/')));
     return id.has_value() ? std::optional(*id) : std::nullopt;
 }

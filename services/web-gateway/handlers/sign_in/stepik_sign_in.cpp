@@ -18,6 +18,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/pages.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -136,8 +137,10 @@ async::task<nlohmann::json> stepik_notice(gateway& g, const http::request& reque
                 out["has_account"]["way_address"] = path_to_provider(w, proof->next);
             }
     }
-    else
+    else {
         out["not_listed"]["site"] = g.providers.stepik_site;
+        out["not_listed"]["has_shop"] = !slices::page_with(slices::page_role::shop).path.empty();
+    }
     co_return out;
 }
 
@@ -165,7 +168,7 @@ async::task<http::response> start_anew_form(gateway& g, http::request& request)
         if (!proof) // too old: the button leads to Stepik again
             co_return http::response::redirect(with_next("/login", remembered_destination(request)));
         if (wants_to_buy)
-            proof->next = "/shop";
+            proof->next = slices::page_with(slices::page_role::shop).path;
         co_return co_await come_in(g, request, std::move(proof->who), std::move(proof->next), true, true);
     }
     catch (const base::dependency_down&) {

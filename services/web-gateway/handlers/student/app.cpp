@@ -30,6 +30,7 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/zones.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -275,6 +276,8 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     nlohmann::json data;
     data["lang"] = seen_by.language;
     data["pages"] = g.pages_in_app;
+    data["shop_path"] = slices::page_with(slices::page_role::shop).path;
+    data["purchases_path"] = slices::page_with(slices::page_role::purchases).path;
     for (const auto* name :
         {"site.css", "app.css", "app.js", "controls.js", "moves.js", "player.js", "telegram.js", "icon.svg"})
     {

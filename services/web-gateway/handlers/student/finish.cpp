@@ -8,6 +8,7 @@
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/school.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -27,7 +28,8 @@ bool sells_anything(const gateway& g)
 {
     const auto empty = site::current_school().empty_places;
     return std::ranges::any_of(g.navigation, [&](const slices::navigation_entry& one) {
-        return (one.path == "/purchases" || one.path == "/shop") && std::ranges::count(empty, one.path) == 0;
+        return slices::role_of_page(one.path) == slices::page_role::purchases &&
+               std::ranges::count(empty, one.path) == 0;
     });
 }
 
@@ -50,8 +52,8 @@ nlohmann::json ways_on(
             out.push_back({{"path", "/dashboard#course-" + std::to_string(c.course_id)}, {"way", c.title},
                 {"about", c.progress.words}});
     if (sells_anything(g))
-        out.push_back(
-            {{"path", "/shop"}, {"way", words.text(say("Choose your next course"))}, {"about", ""}});
+        out.push_back({{"path", slices::page_with(slices::page_role::shop).path},
+            {"way", words.text(say("Choose your next course"))}, {"about", ""}});
     out.push_back({{"path", "/dashboard"}, {"way", words.text(say("My courses"))}, {"about", ""}});
     return out;
 }

@@ -5,7 +5,9 @@
 #include "storage/student/posters.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/courses/trail.hpp"
 #include "coursegate/site/page_words.hpp"
+#include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -28,6 +30,17 @@ std::vector<free_video> free_videos_named(db::transaction& tx, const http::reque
     return free_videos_of(tx, number_in_path(request, "course_id"), number_in_path(request, "lesson_id"));
 }
 
+// Where a visitor gets the rest of the course: in the shop, or on Stepik if this site has none.
+std::string whole_course_link(const free_video& video, const http::request& request)
+{
+    if (!video.offer.empty())
+        return with_source(video.offer, request);
+    const auto course_id = number_in_path(request, "course_id");
+    const auto shop = slices::page_with(slices::page_role::shop).path;
+    return shop.empty() ? courses::stepik_course_link(course_id)
+                        : with_source(shop + "?course=" + std::to_string(course_id), request);
+}
+
 } // namespace
 
 async::task<http::response> free_lesson_page(gateway& g, http::request& request)
@@ -42,7 +55,7 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
     nlohmann::json data;
     data["course_title"] = videos.front().course_title;
     data["lesson_title"] = videos.front().lesson_title;
-    data["offer"] = with_source(videos.front().offer, request);
+    data["offer"] = whole_course_link(videos.front(), request);
     data["here"] = with_source(request.path, request);
     data["several"] = videos.size() > 1;
     for (const auto& v : videos) {

@@ -1,6 +1,8 @@
 // The Mini App's pages: signs in with Telegram's word, shows the parts that the site has for this person, takes their links
 // and forms over, and keeps what it shows up to date, as the site does. Paths are the site's (/dashboard, /lessons/501?course=5, /profile).
 const [telegram, live] = await Promise.all([import(document.body.dataset.telegram), import(document.body.dataset.refresher)]);
+const { shopPath, purchasesPath } = document.body.dataset; // empty where nothing is sold
+const isOrderPage = (path) => purchasesPath && path?.startsWith(`${purchasesPath}/`);
 
 const main = document.querySelector('#main');
 const beenHere = document.querySelector('#been-here');
@@ -195,7 +197,7 @@ function playBought() {
   let course = '';
   return () => {
     if (playPart()) return true;
-    const link = shown.startsWith('/purchases/')
+    const link = isOrderPage(shown)
       ? !main.querySelector('[data-waits]') && main.querySelector('a[href^="/lessons/"], a.main[href^="/dashboard"]')
       : shown === home && main.querySelector(`[data-lesson^="${course}-"][data-state=open] a[href^="/lessons/"]`);
     if (!link) return false;
@@ -344,15 +346,15 @@ async function begin() {
   }
   const { path, part } = wish(start);
   // A newcomer has no courses yet, and begins in the shop if it has anything.
-  const isShopping = olderAccount && path === home && others.some((one) => one.test('/shop'));
-  if (isShopping && await show('/shop', false) && main.querySelector('a[href^="/shop/"], form[action^="/shop/"]')) return;
+  const isShopping = olderAccount && path === home && others.some((one) => one.test(shopPath));
+  if (isShopping && await show(shopPath, false) && main.querySelector(`a[href^="${shopPath}/"], form[action^="${shopPath}/"]`)) return;
   if (await show(path, false) && part) waitFor(() => playPart(part)); // a video that was just bought opens in a moment
 }
 
 // The page knows what was paid. Only Telegram knows that the buyer closed the invoice without paying.
 telegram.on('invoice_closed', (closed) => {
   const isUnpaid = closed?.status === 'cancelled' || closed?.status === 'failed';
-  if (isUnpaid && shown?.startsWith('/purchases/')) show(`${shown.split('?')[0]}?cancelled=1`, false);
+  if (isUnpaid && isOrderPage(shown)) show(`${shown.split('?')[0]}?cancelled=1`, false);
   else if (shown?.endsWith('?cancelled=1')) show(shown.split('?')[0], false);
   else live.look();
 });

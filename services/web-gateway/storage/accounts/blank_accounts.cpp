@@ -18,7 +18,7 @@ constexpr db::statement select_blank_account{"accounts.is_blank", R"(
     select from accounts.v_app_accounts where user_id = $1
       and not exists (select from access.v_grants where user_id = $1)
       and not exists (select from access.v_entitlements where user_id = $1)
-      and not exists (select from billing.v_bought_goods where user_id = $1))"};
+      and not exists (select from accounts.v_bought_goods where user_id = $1))"};
 
 constexpr db::statement note_blank_joined{
     "accounts.note_blank_joined", "update accounts.users set joined_to = $2 where id = $1"};

@@ -50,7 +50,7 @@ constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
     " limit 1"};
 
 constexpr db::statement select_awaited{"accounts.invited_email_among",
-    "select email from guests.v_awaited_emails where email = any ($1::text[]) order by email limit 1"};
+    "select email from accounts.v_pending_invitations where email = any ($1::text[]) order by email limit 1"};
 
 constexpr db::statement select_unread{"accounts.courses_without_student", R"(
     select c.course_id from unnest($2::bigint[]) as c (course_id)

@@ -45,7 +45,7 @@ struct free_video
     int part = 1;
     std::string boom_media, hash;
     std::optional<base::uuid> poster_id{};
-    std::string offer; // the path of the page that sells the course
+    std::string offer; // the path of the page that sells a reserved course; else empty
 };
 
 // By part. Empty unless the lesson plays for strangers now.

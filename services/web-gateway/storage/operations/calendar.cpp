@@ -10,7 +10,7 @@ BOOST_DESCRIBE_STRUCT(ending, (), (day, at, course_id, course_title, kind, cause
 
 namespace {
 
-// An end at midnight belongs to the day before, as in texts::within_last_day(). monitor's entitlements are trials
+// An end at midnight belongs to the day before, as in texts::within_last_day(). A canary's entitlements are trials
 // of a few minutes.
 constexpr db::statement select_endings{"accounts.endings", R"(
     with courses as (select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, access_until
@@ -19,7 +19,7 @@ constexpr db::statement select_endings{"accounts.endings", R"(
       select 'student' as kind, '' as cause, user_id, course_id, null::bigint as lesson_id, access_until as until
       from accounts.student_ends
       union all select 'entitlement', coalesce(cause, ''), user_id, course_id, lesson_id, until
-      from access.v_entitlements where slice <> 'monitor'),
+      from access.v_entitlements where source is distinct from 'canary'),
     ends as (
       select 'course' as kind, '' as cause, g.user_id, c.course_id, c.access_until as until from courses c
       left join lateral (select distinct user_id from access.v_grants
@@ -30,8 +30,8 @@ constexpr db::statement select_endings{"accounts.endings", R"(
         select from access.v_entitlements n where n.user_id = e.user_id and n.course_id = e.course_id
           and (n.lesson_id is null or n.lesson_id = e.lesson_id) and n.since <= e.until and coalesce(n.until > e.until, true))
       union all select 'entitlement', 'bought', b.user_id, b.course_id, b.until
-      from billing.v_bought_goods b join courses using (course_id)
-      where b.until > $4 and not exists (select from billing.v_bought_goods n where n.user_id = b.user_id
+      from accounts.v_bought_goods b join courses using (course_id)
+      where b.until > $4 and not exists (select from accounts.v_bought_goods n where n.user_id = b.user_id
         and n.item_id = b.item_id and n.since <= b.until and coalesce(n.until > b.until, true))),
     days as (
       select to_char((until - interval '1 second') at time zone $5, 'YYYY-MM-DD') as day, min(until) as at, course_id, kind,

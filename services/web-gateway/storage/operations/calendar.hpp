@@ -1,5 +1,5 @@
 // What ends when: the ends of courses, of single students, and of whatever access.v_entitlements and
-// billing.v_bought_goods report.
+// accounts.v_bought_goods report.
 #pragma once
 
 #include "storage/student_scope.hpp"

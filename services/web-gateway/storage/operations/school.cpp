@@ -14,7 +14,7 @@ constexpr db::statement select_school{"catalog.school", "select name, accent, ma
 constexpr db::statement select_opening{"catalog.slice_opens_anything", R"(
     select exists (select from access.v_entitlements where slice = $1)
       or exists (select from access.v_reserved_courses where slice = $1)
-      or exists (select from billing.v_goods where slice = $1) as is_so)"};
+      or exists (select from catalog.v_item_ids where owner = $1) as is_so)"};
 
 constexpr db::statement select_mark{
     "catalog.mark_of_school", "select mark from catalog.school where mark_id = $1"};

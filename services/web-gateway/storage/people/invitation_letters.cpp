@@ -26,8 +26,8 @@ constexpr db::statement insert_invitation_letters{"accounts.want_invitation_lett
 constexpr db::statement count_waiting_invitations{"accounts.count_waiting_invitations",
     "select count(*) as n from accounts.invitation_letters where host_id = $1 and sent_at is null"};
 
-constexpr db::statement select_awaited_guest{
-    "accounts.awaited_guest", "select course_id from guests.v_awaited_guests where guest_id = $1"};
+constexpr db::statement select_awaited_guest{"accounts.awaited_guest",
+    "select course_id from accounts.v_pending_invitations where invitation_id = $1"};
 
 constexpr db::statement count_invitations_of_import{"accounts.invitations_of_import", R"(
     select count(sent_at) as sent, count(*) - count(sent_at) as waiting
@@ -51,7 +51,8 @@ constexpr db::statement take_invitation_letter{"accounts.take_invitation_letter"
       coalesce(trim(h.first_name || ' ' || h.last_name), '') as host, coalesce(u.locale, h.locale, 'en') as language,
       case when h.id is not null then coalesce(lower(coalesce(g.email, u.email)), '') else '' end as email
     from taken l left join accounts.users h on h.id = l.host_id and h.deleted_at is null
-    left join catalog.courses c using (course_id) left join guests.v_awaited_guests g on g.guest_id = l.invited_id
+    left join catalog.courses c using (course_id)
+    left join accounts.v_pending_invitations g on g.invitation_id = l.invited_id
     left join accounts.users u on u.id = l.invited_id and u.deleted_at is null and not accounts.has_come_in(u.id))"};
 
 constexpr db::statement admit_invitation_letter{"accounts.admit_invitation_letter", R"(

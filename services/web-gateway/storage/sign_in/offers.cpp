@@ -6,16 +6,16 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_offer{
-    "accounts.find_offer", "select title, currency, amount from billing.v_offers where product_id = $1"};
+    "accounts.find_offer", "select title, currency, amount from catalog.v_offers where product_id = $1"};
 
 constexpr db::statement select_sellers_with_terms{
-    "accounts.sellers_with_terms", "select seller_id from billing.v_sellers_with_terms limit 2"};
+    "accounts.sellers_with_terms", "select path from catalog.v_seller_terms limit 2"};
 
 } // namespace
 
-std::vector<base::uuid> first_sellers_with_terms(db::transaction& tx)
+std::vector<std::string> first_terms_pages(db::transaction& tx)
 {
-    return db::column<base::uuid>(tx.exec(select_sellers_with_terms), "seller_id");
+    return db::column<std::string>(tx.exec(select_sellers_with_terms), "path");
 }
 
 std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& product_id)

@@ -1,4 +1,4 @@
-// What billing has on sale, as far as the sign-in page names it.
+// What is on sale, as far as the sign-in page names it.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -21,7 +21,7 @@ struct offer_on_sale
 // Nothing for a draft, a withdrawn product, or an unknown id.
 std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& product_id);
 
-// At most two: enough to tell no seller from one, and one from several.
-std::vector<base::uuid> first_sellers_with_terms(db::transaction& tx);
+// The paths of the sellers' terms. At most two: enough to tell no seller from one, and one from several.
+std::vector<std::string> first_terms_pages(db::transaction& tx);
 
 } // namespace coursegate::web_gateway

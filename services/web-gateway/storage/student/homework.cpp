@@ -8,15 +8,11 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_packages{"student.homework_packages", R"(
-    select g.title, g.path, bool_and(u.order_id is not null) as is_used_today
-    from billing.v_bought_goods b join billing.v_goods g using (item_id)
-    left join fulfilment.v_used_days u on u.user_id = $1 and u.order_id = b.order_id and u.item_id = b.item_id
-    where b.user_id = $1 and b.course_id = $2 and g.slice = 'fulfilment'
-      and b.since <= now() and (b.until is null or b.until > now())
-    group by g.title, g.path order by g.title, g.path)"};
+    select title, path, bool_and(is_used_today) as is_used_today from accounts.v_homework_packages
+    where user_id = $1 and course_id = $2 group by title, path order by title, path)"};
 
 constexpr db::statement select_tasks{"student.homework_tasks", R"(
-    select number, sent, state, answer, changed_at, path, reply_path from fulfilment.v_lesson_tasks
+    select number, sent, state, answer, changed_at, path, reply_path from accounts.v_homework_tasks
     where user_id = $1 and course_id = $2 and lesson_id = $3 order by number desc limit 10)"};
 
 } // namespace

@@ -1,4 +1,4 @@
-// The homework below a lesson, read from the views of fulfilment and billing. Both daemons may be down.
+// The homework below a lesson, read from extension views. The module behind them may be down.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

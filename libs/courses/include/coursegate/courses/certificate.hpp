@@ -1,4 +1,4 @@
-// A course's certificate as the dashboard and the bot tell of it. The daemon `rewards` has the pages.
+// A course's certificate as the dashboard and the bot tell of it. A module has the pages.
 #pragma once
 
 #include "coursegate/texts/voice.hpp"
@@ -10,12 +10,11 @@ namespace coursegate::courses {
 
 struct course_certificate
 {
-    // "earned", "issued" and "withdrawn" as in rewards.v_certificates. "offered": the course ends with a
+    // "earned", "issued" and "withdrawn" as in accounts.v_awards. "offered": the course ends with a
     // certificate, and the student has not earned it yet.
     std::string state;
-    std::string code{};
+    std::string path{};    // the page of the student's next step
     std::string missing{}; // the first thing that an earned one waits for: "exam", "purchase", "name"
-    std::string exam_id{};
 };
 
 struct told_certificate

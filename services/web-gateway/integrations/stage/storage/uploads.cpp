@@ -1,4 +1,4 @@
-#include "storage/catalog/uploads.hpp"
+#include "integrations/stage/storage/uploads.hpp"
 
 #include "storage/audit_log.hpp"
 

@@ -1,10 +1,12 @@
-#include "handlers/catalog/recording_uploads.hpp"
+#include "integrations/stage/recording_uploads.hpp"
 
+#include "domain/boundary/api_scope.hpp"
+#include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/media_view.hpp"
+#include "integrations/stage/storage/uploads.hpp"
 #include "storage/catalog/media.hpp"
-#include "storage/catalog/uploads.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -85,8 +87,6 @@ void attach_upload(
         put_media(tx, by, c, rows, std::nullopt, false);
 }
 
-} // namespace
-
 async::task<http::response> recording_upload_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
@@ -118,6 +118,7 @@ async::task<http::response> recording_upload_route(gateway& g, call& c)
     co_return http::response::json(202, out);
 }
 
+// Looks at Boomstream for one file that stage has sent, and adds the video to its lesson once it is processed.
 // Adding a video to a subscription twice does no harm, so after a crash at any point the next look repeats the steps.
 async::task<void> follow_uploads(gateway& g)
 {
@@ -144,6 +145,17 @@ async::task<void> follow_uploads(gateway& g)
             settle_upload(tx, *u, file.code.empty() ? "not_arrived" : "not_processed", std::nullopt);
     };
     co_await g.db.transact(settle);
+}
+
+} // namespace
+
+void register_recording_uploads(gateway& g, integrations& to)
+{
+    to.routes.push_back({"POST", "/admin/courses/{course_id}/media/upload",
+        for_staff(g, right::course, recording_upload_form)});
+    to.routes.push_back({"POST", "/v1/courses/{course_id}/uploads",
+        for_tools(g, {api_scope::courses, reach::a_course, true, right::course}, recording_upload_route)});
+    to.timers.push_back({std::chrono::seconds(2), "uploads", [&g] { return follow_uploads(g); }});
 }
 
 } // namespace coursegate::web_gateway

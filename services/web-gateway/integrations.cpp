@@ -1,0 +1,20 @@
+#include "integrations.hpp"
+
+#include "integrations/guest-list/guest_emails.hpp"
+#include "integrations/stage/recording_uploads.hpp"
+
+#include "coursegate/slices/modules.hpp"
+
+namespace coursegate::web_gateway {
+
+integrations enabled_integrations(gateway& g)
+{
+    integrations out;
+    if (slices::is_enabled("guest-list"))
+        register_guest_emails(g, out);
+    if (slices::is_enabled("stage"))
+        register_recording_uploads(g, out);
+    return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,31 @@
+// What web-gateway does for modules, because it needs a secret that they must not have.
+#pragma once
+
+#include "handlers/boundary/gateway.hpp"
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/http/server.hpp"
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct integrations
+{
+    struct timer
+    {
+        std::chrono::milliseconds interval;
+        std::string name;
+        std::function<async::task<void>()> tick;
+    };
+    std::vector<http::route> routes; // routes() gives them the body limit of signed-in callers
+    std::vector<timer> timers;
+};
+
+// Lists the routes and timers for the enabled modules, and starts nothing. `g` must outlive them.
+integrations enabled_integrations(gateway& g);
+
+} // namespace coursegate::web_gateway

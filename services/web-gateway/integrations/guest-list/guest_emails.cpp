@@ -1,0 +1,41 @@
+#include "integrations/guest-list/guest_emails.hpp"
+
+#include "handlers/boundary/staff.hpp"
+#include "handlers/sign_in/own_passwords.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/people/invitation_letters.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/pages.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// A crash before COMMIT asks for nothing. After COMMIT, the form that is sent again asks for no second letter.
+async::task<http::response> guest_letter_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    if (!g.passwords.mails())
+        co_return g.pages.problem(404, reader_of(who));
+    sent_form(request).finish();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
+        const auto course = "course/" + std::to_string(invite_guest(tx, who, id));
+        write_audit(tx, by, "invitation.mail", course + "/guest/" + base::to_string(id), nullptr, nullptr);
+    };
+    co_await g.db.transact(body);
+    co_return http::response::redirect("/admin/guests/addresses/" + base::to_string(id));
+}
+
+} // namespace
+
+void register_guest_emails(gateway& g, integrations& to)
+{
+    to.routes.push_back(
+        {"POST", "/admin/guest-letters/{id}", for_staff(g, right::free_access, guest_letter_form)});
+}
+
+} // namespace coursegate::web_gateway

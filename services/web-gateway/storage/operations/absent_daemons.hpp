@@ -1,0 +1,14 @@
+// Which daemons are not running. A running daemon always holds a database connection under its own name.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+// The enabled daemons without a connection, by name. telegram-bot counts only once a bot has been set up.
+std::vector<std::string> absent_daemons(db::transaction& tx);
+
+} // namespace coursegate::web_gateway

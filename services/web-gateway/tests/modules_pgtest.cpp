@@ -1,0 +1,82 @@
+// What web-gateway shows with and without modules.
+#include "classroom.hpp"
+
+#include "routes.hpp"
+
+#include "coursegate/slices/modules.hpp"
+
+#include <algorithm>
+
+using namespace coursegate;
+using namespace coursegate::web_gateway::tests;
+
+TEST_CASE(
+    "links, rights, scopes, audit filters and routes of a module exist only while it is enabled", "[modules]")
+{
+    const bool has_modules = GENERATE(false, true);
+    const slices::scoped_modules modules(has_modules ? slices::all_modules() : slices::module_set());
+    classroom c;
+    c.g.wiring().addresses.has_mini_app = true;
+    for (const auto& s : slices::enabled())
+        std::ranges::copy(s.navigation, std::back_inserter(c.g.wiring().navigation));
+    c.give(c.anna, R"({"role": "author", "course_id": 5})");
+    c.sign_in();
+
+    const std::pair<std::string, std::string> of_modules[] = {
+        {"/admin/courses/5", "/admin/rewards/designs?course=5\">Certificate<"},
+        {"/admin/students/" + c.anna, "/admin/rewards?student=" + c.anna},
+        {"/admin/courses/5/team", "right-homework"},
+        {"/admin/courses/5/team", "right-refunds"},
+        {"/admin/courses/5/team", "promo codes"},
+        {"/admin/audit-log", "A webhook was created"},
+        {"/profile/api-keys", "Certificates, exams and places"},
+        {"/app", "/shop"},
+    };
+    for (const auto& [path, text] : of_modules) {
+        CAPTURE(path, text);
+        const auto page = c.b.get(path);
+        CHECK(page.status == 200);
+        CHECK(page.says(text) == has_modules);
+    }
+    const auto served = web_gateway::routes(c.g.wiring());
+    for (const std::string path : {"/v1/courses/{course_id}/uploads", "/admin/guest-letters/{id}"})
+        CHECK((std::ranges::count(served, path, &http::route::pattern) == 1) == has_modules);
+    for (const auto* path : {"/dashboard", "/lessons/501", "/profile", "/admin/calendar"})
+        CHECK(c.b.get(path).status == 200);
+}
+
+TEST_CASE("without modules, faults reach Today and Health, and Health names a stopped daemon", "[modules]")
+{
+    const slices::scoped_modules none(slices::module_set{});
+    classroom c;
+    c.give(c.anna, R"({"role": "author", "course_id": 5})");
+    c.sign_in();
+    const auto health = c.b.get("/admin/trouble");
+    CHECK(health.says("Not everything works"));
+    CHECK(health.says("The service stepik-sync is not running"));
+    for (const std::string name : {"web-gateway", "telegram-bot", "billing"}) // running, not set up, disabled
+        CHECK_FALSE(health.says("The service " + name));
+
+    c.grant(502, "failed");
+    c.g.sql("update fixture.v_grants set provider_reason = 'user not found', changed_at = now()");
+    for (const auto* path : {"/admin", "/admin/trouble"})
+        CHECK_THAT(c.b.get(path).text, Catch::Contains("1 video could not be opened"));
+}
+
+TEST_CASE("the dashboard links to the next step towards a certificate", "[modules]")
+{
+    classroom c;
+    c.sign_in();
+    CHECK_FALSE(c.dashboard().says("certificate"));
+    c.g.sql(R"(
+    insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since)
+      values (gen_random_uuid(), '{5}', 'en', 'Python', '', 'Boris', '', true, now()))");
+    CHECK(c.dashboard().says("href=\"/certificates\">What it requires<"));
+    c.g.sql(R"(
+    insert into rewards.certificates (certificate_id, design_id, user_id, code, state, missing, earned_at)
+      select id, design_id, id, 'ABCDEFGHJKMN', 'earned', '{name}', now() from rewards.designs, accounts.users)");
+    CHECK(c.dashboard().says("href=\"/certificates\">Get the certificate<"));
+    c.g.sql(
+        "update rewards.certificates set state = 'issued', missing = '{}', issued_at = now(), version = 1");
+    CHECK(c.dashboard().says("href=\"/certificates/ABCDEFGHJKMN\">Open the certificate<"));
+}
