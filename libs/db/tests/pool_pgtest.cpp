@@ -1,5 +1,6 @@
 #include "pool_fixture.hpp"
 
+#include "coursegate/db/by_key.hpp"
 #include "coursegate/db/transact_each.hpp"
 #include "coursegate/testkit/tcp_proxy.hpp"
 
@@ -183,6 +184,28 @@ TEST_CASE("a connection lost before COMMIT is replaced and the body runs again, 
     transact(f.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 3, "three"); });
     CHECK(f.items() == 3);
     CHECK(pool.check().ok);
+    stop(f.loop, pool);
+}
+
+TEST_CASE("look-ups by key are planned once, and later statements as usual", "[by_key]")
+{
+    static constexpr db::statement look_up{
+        "test.look_up", "select name from unnest($1::bigint[]) as t (id) join items using (id)"};
+    static constexpr db::statement planning{"test.planning", R"(
+        select custom_plans, (select count(*) from pg_settings where setting <> reset_val
+            and category like 'Query Tuning%') as changed_settings
+        from pg_prepared_statements where name = 'test.look_up')"};
+    fixture f;
+    db::pool pool(f.loop.get_executor(), f.options);
+    transact(f.loop, pool, [](db::transaction& tx) {
+        const auto found = db::exec_by_key(
+            tx, "test.by_key", {{insert_item, {1, "one"}}, {look_up, {std::vector<std::int64_t>{1}}}});
+        REQUIRE(found.size() == 2);
+        CHECK(db::get<std::string>(found[1][0], "name") == "one");
+        const auto after = tx.exec(planning);
+        CHECK(db::get<int>(after[0], "custom_plans") == 0);
+        CHECK(db::get<int>(after[0], "changed_settings") == 0);
+    });
     stop(f.loop, pool);
 }
 

@@ -57,12 +57,14 @@ constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
 constexpr db::statement lock_free_students{"access.lock_free_students",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
 
+// OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parts{"access.select_call_parts", R"(
     select b.buyer_id, b.hash_box, b.ends_at, b.moved_from is not null as moves, u.email,
       case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.activations_most, 0), 0) end as activations,
       exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
         and b.scope = any (g.scopes) and g.state = 'confirmed') or exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'live') as replaces,
+        and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'live'
+        offset 0) as replaces,
       case when b.lane = 'backfill' then (select bool_or(is_untried) from moving_buyers m where m.buyer_id = b.buyer_id)
         end as is_first_move -- null: no move from a group
     from buyers b left join accounts.v_users u using (user_id) left join subscription_lists l using (subscription_code)

@@ -10,11 +10,12 @@ namespace {
 // wait for each other in a circle. A row that is being worked on is waited for; it is deleted with that work's
 // commit, and named anew here.
 
-// Does not wait for the disk; keep_passes() does.
+// Does not wait for the disk; keep_passes() does. OFFSET keeps the look-up from becoming a scan of all
+// accounts, and the SELECTs around the lists let PostgreSQL keep its plan.
 constexpr db::statement name_by_stepik_id{"access.name_by_stepik_id", R"(
     insert into dirty as d (user_id, lane)
-    select u.user_id, max(t.lane) from unnest($1::bigint[], $2::text[]) as t (stepik_user_id, lane)
-    join accounts.v_users u using (stepik_user_id)
+    select u.user_id, max(t.lane) from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, lane),
+      lateral (select user_id from accounts.v_users where stepik_user_id = t.stepik_user_id offset 0) u
     where (select set_config('synchronous_commit', 'off', true)) = 'off' group by u.user_id order by 1
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh'
     returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by)"};

@@ -26,7 +26,8 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
     set open = excluded.open, reason = excluded.reason, detail = excluded.detail,
       decided_at = excluded.decided_at)"};
 
-// The nil uuid stands for none. Returns only the confirmed grants, for their events.
+// The nil uuid stands for none. Returns only the confirmed grants, for their events. The SELECT around $1
+// lets PostgreSQL keep its plan, and LIMIT makes that plan look each buyer up.
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code,
           boom_media,
@@ -40,13 +41,13 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
         case when t.state = 'asked' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
         t.moves, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.open_scopes, ',')
-      from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
+      from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
           $8::text[],
           $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
           $16::text[], $17::boolean[], $18::text[], $19::text[], $20::text[]) as t (grant_id, user_id,
           course_id, lesson_id, code, media, stepik_user_id, state, cause, lane, passed_after, passed_before,
           seen_at, buyer_id, entitled_by, moves, videos, scopes, open_scopes)
-      left join buyers b on b.buyer_id = t.buyer_id
+      left join lateral (select buyer_id, end_date from buyers where buyer_id = t.buyer_id limit 1) b on true
       returning g.*) select * from i where state = 'confirmed')"};
 
 constexpr db::statement confirm_grants{"access.confirm_grants_without_call", R"(

@@ -1,5 +1,6 @@
 #include "storage/settlement.hpp"
 
+#include "coursegate/db/by_key.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "storage/buyer_requests.hpp"
 #include "storage/dirty_students.hpp"
@@ -11,13 +12,16 @@ using db::get;
 
 namespace {
 
+// `(state = …) is true` hides a condition from the partial indexes. They look empty to the planner, which
+// would scan them whole for each buyer, but in a burst they hold thousands of rows.
+
 // The id list is wrapped in a SELECT for the reason given at NAMED in students.cpp.
 constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
     select s.user_id, exists (select from requests r where r.user_id = s.user_id and r.state = 'pending')
       -- The code was rotated while the old one was on its way, or the last lesson has left the subscription.
       or exists (select from buyers b join accounts.v_users u using (user_id)
       where b.buyer_id = any (array(select unnest($2::uuid[])))
-        and b.user_id = s.user_id and b.state = 'asked' and (b.code_version <> u.code_version
+        and b.user_id = s.user_id and (b.state = 'asked') is true and (b.code_version <> u.code_version
           or not exists (select from grants g where g.user_id = b.user_id
             and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state <> 'revoked')))
       -- What another slice said may have changed meanwhile.
@@ -37,7 +41,7 @@ constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
       due_at = now() + case when b.moved_from = o.buyer_id then interval '30 days' else interval '0' end,
       extend = false, failures = 0, misses = 0, settled_at = now()
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight) join buyers b on b.buyer_id = t.buyer_id
-    where b.flight = t.flight and b.state = 'asked' and o.user_id = b.user_id
+    where b.flight = t.flight and (b.state = 'asked') is true and o.user_id = b.user_id
       and o.subscription_code = b.subscription_code and o.scope = b.scope
       and (o.state = 'live' or (o.state = 'closing' and o.due_at > now() and o.code_version < b.code_version)))"};
 
@@ -46,7 +50,7 @@ constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
       due_at = case when b.extend then now() end, failures = 0, misses = 0, reason = null, is_uncertain = false,
       settled_at = now(), activations_left = nullif(t.devices, -1), activations_most = nullif(t.devices, -1)
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::bigint[]) as t (buyer_id, flight, ends_at, devices)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked')"};
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and (b.state = 'asked') is true)"};
 
 constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id, end_date = b.end_date,
@@ -54,7 +58,7 @@ constexpr db::statement confirm_complete{"access.confirm_complete_grants", R"(
       provider_reason = null, asked_until = null, changed_at = now()
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
-      and b.state = 'live' and g.state in ('wanted', 'asked', 'failed')
+      and (b.state = 'live' and g.state in ('wanted', 'asked', 'failed')) is true
       and (cardinality(g.scopes) = 1 or g.scopes <@ array(select o.scope from buyers o
         where o.user_id = g.user_id and o.subscription_code = g.subscription_code and o.state = 'live'))
     returning g.*)"};
@@ -69,7 +73,7 @@ constexpr db::statement release_incomplete{"access.release_incomplete_grants", R
     left join lateral (select o.state, o.failures, o.reason, o.due_at, o.settled_at from buyers o
       where o.user_id = g.user_id and o.subscription_code = g.subscription_code and o.scope = any (g.scopes)
         and o.state in ('wanted', 'asked') order by o.state = 'asked' desc, o.due_at desc nulls first limit 1) w on true
-    where x.grant_id = g.grant_id and g.state = 'asked' and w.state is distinct from 'asked')"};
+    where x.grant_id = g.grant_id and (g.state = 'asked') is true and w.state is distinct from 'asked')"};
 
 // Grants confirmed earlier (a rotation, a repair, an added video) get the new buyer.
 constexpr db::statement hand_over_grants{"access.hand_over_grants", R"(
@@ -78,7 +82,7 @@ constexpr db::statement hand_over_grants{"access.hand_over_grants", R"(
         and o.scope = any (g.scopes) and o.state = 'live' and not g.closing order by array_position(g.scopes, o.scope))
     from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
-      and b.state = 'live' and g.state = 'confirmed' and g.buyer_id is distinct from b.buyer_id)"};
+      and (b.state = 'live' and g.state = 'confirmed') is true and g.buyer_id is distinct from b.buyer_id)"};
 
 // If the end has moved again since the call went out, or the buyer was closed meanwhile, another call follows.
 constexpr db::statement end_extensions{"access.end_extensions", R"(
@@ -173,7 +177,7 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
         all.push_back({hand_over_grants, {made.ids}});
     if (added.per_video)
         all.push_back({release_incomplete, {made.ids}});
-    const auto results = tx.exec_together("access.confirm_calls", all);
+    const auto results = db::exec_by_key(tx, "access.confirm_calls", all);
     for (const auto& row : results[0])
         if (get<bool>(row, "look_again"))
             look_again_.push_back(get<base::uuid>(row, "user_id"));

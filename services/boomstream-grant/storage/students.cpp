@@ -1,7 +1,7 @@
 #include "storage/students.hpp"
 
 #include "coursegate/courses/entitlements.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/by_key.hpp"
 
 #include <unordered_map>
 
@@ -147,7 +147,7 @@ private:
         std::vector<db::query> all{{take_named, {to_string(way_), limit}}};
         for (const auto& q : look)
             all.push_back(q);
-        auto found = tx_.exec_together("access.take_students", all);
+        auto found = db::exec_by_key(tx_, "access.take_students", all);
         std::unordered_map<base::uuid, base::time_point> since;
         for (const auto& row : found[0]) {
             out_.named.push_back(get<base::uuid>(row, "user_id"));
@@ -161,7 +161,7 @@ private:
         // the dirty mark inserts the row. Read again, because data read before the row was locked may be
         // stale.
         tx_.exec(insert_students, out_.named);
-        found = tx_.exec_together("access.read_students", look);
+        found = db::exec_by_key(tx_, "access.read_students", look);
         leave_busy(found[0], since);
         return found;
     }

@@ -39,7 +39,7 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
     select stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, passed_after,
       passed_before,
       seen_at, backfill
-    from lesson_progress where course_id = $1::bigint
+    from lesson_progress where course_id = (select $1::bigint)
       and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
 // An empty digest stands for null: decide again next time. found_by keeps the inserting transaction's mark,
 // so if two transactions find the same new student, only one publishes student_enrolled. Never replaces a

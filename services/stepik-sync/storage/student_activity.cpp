@@ -11,14 +11,15 @@ namespace {
 constexpr int max_retry_seconds = 30;
 
 // A student is working on the first unpassed lesson at or after the furthest one in which they have just
-// solved a task.
+// solved a task. The SELECTs hide the lists from the planner, which would otherwise plan again on every call.
 constexpr db::statement mark_active{"learning.mark_active", R"(
     with lessons as (
       select lesson_id, gradable_steps, row_number() over (order by module_position, lesson_position) as place
       from v_structure where course_id = $1::bigint and not vanished and gradable_steps > 0),
       changed as (
       select t.student, max(l.place) as place
-      from unnest($2::bigint[], $3::bigint[]) as t (student, lesson_id) left join lessons l using (lesson_id)
+      from unnest((select $2::bigint[]), (select $3::bigint[])) as t (student, lesson_id)
+      left join lessons l using (lesson_id)
       group by t.student)
     update enrolments e set results_changed_at = greatest(e.results_changed_at, $4::timestamptz),
       poll_backoff = 1, tasks_left = coalesce(case when c.place is null then e.tasks_left end, (
@@ -26,7 +27,8 @@ constexpr db::statement mark_active{"learning.mark_active", R"(
         left join lesson_progress p
           on p.course_id = $1::bigint and p.stepik_user_id = c.student and p.lesson_id = l.lesson_id
         where l.place >= coalesce(c.place, 0) and p.passed is not true order by l.place limit 1))
-    from changed c where e.course_id = $1::bigint and e.stepik_user_id = c.student)"};
+    from changed c where e.course_id = $1::bigint and e.stepik_user_id = c.student
+      and e.stepik_user_id = any (array(select student from changed)))"};
 
 // If the reading has found a change, the planned backoff is out of date.
 constexpr db::statement mark_polled{"learning.mark_polled", R"(
