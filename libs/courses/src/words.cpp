@@ -141,7 +141,11 @@ std::string minutes_until(base::time_point now, base::time_point then)
 // The values for the {placeholders} of the sentence and the action.
 texts::values values_of(const trail& t, stage s, const day_words& day)
 {
-    texts::values out{{"lesson", t.lesson.name()}, {"course", t.course.name()}};
+    constexpr std::size_t usual_count = 6;
+    texts::values out; // not from a list, which would copy the names again for each lesson of a page
+    out.reserve(usual_count);
+    out.emplace_back("lesson", t.lesson.name());
+    out.emplace_back("course", t.course.name());
     if (t.decision && t.decision->for_student)
         out.emplace_back("reason", *t.decision->for_student);
     if (s == stage::retrying) {

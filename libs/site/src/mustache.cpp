@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <stdexcept>
 
 namespace coursegate::site {
@@ -41,10 +42,12 @@ constexpr std::string_view entity_of(char c)
 }
 
 // True for a byte that needs no escaping and can't begin a direction mark: nearly every byte of a text.
-constexpr bool stays(char c)
-{
-    return entity_of(c).empty() && c != '\xE2' && c != '\xD8';
-}
+constexpr auto is_plain_byte = [] {
+    std::array<bool, 256> out{};
+    for (std::size_t byte = 0; byte < out.size(); ++byte)
+        out[byte] = entity_of(static_cast<char>(byte)).empty() && byte != 0xE2 && byte != 0xD8;
+    return out;
+}();
 
 // Converts a JSON scalar to a mustache value; objects and lists stay JSON.
 mustache::value plain(const nlohmann::json& j)
@@ -96,7 +99,7 @@ void append_html(std::string& out, std::string_view text)
 {
     std::size_t done = 0;
     for (std::size_t i = 0; i < text.size(); ++i) {
-        if (stays(text[i]))
+        if (is_plain_byte[static_cast<unsigned char>(text[i])])
             continue;
         const auto entity = entity_of(text[i]);
         const auto mark = base::direction_mark_at(text, i);
@@ -163,6 +166,8 @@ mustache::value mustache::find(const scopes& where, const std::vector<std::strin
     if (path.empty())
         return where.back();
     for (auto scope = where.rbegin(); scope != where.rend(); ++scope) {
+        if (std::holds_alternative<bool>(*scope)) // most sections are conditions, which have no members
+            continue;
         auto found = member(*scope, path.front());
         if (found.index() == 0 && !has_null(*scope, path.front()))
             continue;

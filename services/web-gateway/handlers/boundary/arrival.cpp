@@ -2,6 +2,7 @@
 
 #include "domain/sign_in/session.hpp"
 #include "handlers/boundary/browser_settings.hpp"
+#include "handlers/boundary/student_state.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/role.hpp"
@@ -54,9 +55,7 @@ async::task<std::optional<arrival>> find_arrival(gateway& g, std::optional<std::
 {
     if (!token)
         co_return std::nullopt;
-    const auto token_hash = base::sha256(*token);
-    auto look = [&](db::transaction& tx) { return find_session(tx, token_hash); };
-    auto found = co_await g.db.read_once(look);
+    auto found = co_await g.students.sessions.find(base::sha256(*token));
     if (!found || !fits(how, *found))
         co_return std::nullopt;
     co_return arrival_of(g, std::move(*found), *token);

@@ -30,13 +30,16 @@ constexpr db::statement insert_session{"accounts.start_session", R"(
 constexpr db::statement delete_by_token{
     "accounts.replace_session", "delete from accounts.sessions where token_hash = $1 returning session_id"};
 
+// The inner SELECT hides the list from the planner, which would otherwise plan again for each short list.
+// LIMIT gives each token the plan of a single look-up, instead of a join over whole tables.
 constexpr db::statement select_live{"accounts.find_session", R"(
-    select s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
-      statement_timestamp() as now, u.*,
-      array(select path from accounts.v_student_pages p where p.user_id = s.user_id) as own_pages
-    from accounts.sessions s join accounts.known_people u using (user_id)
-    where s.expires_at > statement_timestamp() and s.token_hash = $1
-      and (s.lent_by is null or accounts.may_lend(s.lent_by, s.user_id)))"};
+    select t.nth, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, nth), lateral (
+      select s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
+        statement_timestamp() as now, u.*,
+        array(select path from accounts.v_student_pages p where p.user_id = s.user_id) as own_pages
+      from accounts.sessions s join accounts.known_people u using (user_id)
+      where s.expires_at > statement_timestamp() and s.token_hash = t.token_hash
+        and (s.lent_by is null or accounts.may_lend(s.lent_by, s.user_id)) limit 1) found)"};
 
 constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
     select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
@@ -125,8 +128,16 @@ void start_session(db::transaction& tx, const actor& by, const new_session& s)
 
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash)
 {
-    const auto rows = tx.exec(select_live, db::bytes(token_hash));
-    return rows.empty() ? std::nullopt : std::optional(read_live(rows[0]));
+    return find_sessions(tx, {token_hash}).front();
+}
+
+std::vector<std::optional<live_session>> find_sessions(
+    db::transaction& tx, const std::vector<std::string>& token_hashes)
+{
+    std::vector<std::optional<live_session>> out(token_hashes.size());
+    for (const auto& row : tx.exec(select_live, db::byte_arrays(token_hashes)))
+        out.at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1)) = read_live(row);
+    return out;
 }
 
 std::optional<live_session> find_app_session_of_link(db::transaction& tx, const std::string& link_hash)

@@ -57,6 +57,9 @@ struct live_session : known_person
 };
 // One statement. Nothing for a token that is unknown, ended or expired.
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash);
+// The same for many tokens, in one statement. The result has one element for each hash, in their order.
+std::vector<std::optional<live_session>> find_sessions(
+    db::transaction& tx, const std::vector<std::string>& token_hashes);
 // The Mini App session that asked for a video (storage/student/play_links), by the hash of the link's secret
 // id.
 std::optional<live_session> find_app_session_of_link(db::transaction& tx, const std::string& link_hash);

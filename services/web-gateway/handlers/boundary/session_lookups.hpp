@@ -1,0 +1,35 @@
+// Batches the session look-ups of concurrent requests. Starting the statement costs several times as much as
+// reading one session, because each module adds its views to accounts.v_student_pages.
+#pragma once
+
+#include "storage/accounts/sessions.hpp"
+
+#include "coursegate/async/batcher.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace coursegate::web_gateway {
+
+// Runs on `ex` and outlives every request.
+class session_lookups
+{
+public:
+    session_lookups(async::executor ex, db::pool& db);
+
+    // Returns what find_session() returns. Nothing is cached: the statement starts after this call, so it
+    // never finds a session that has ended before. Throws base::dependency_down.
+    async::task<std::optional<live_session>> find(std::string token_hash);
+
+private:
+    struct lookup
+    {
+        std::string token_hash;
+        std::optional<live_session> found{};
+    };
+    async::batcher<std::shared_ptr<lookup>> lookups_; // shared: the entry outlives a cancelled caller
+};
+
+} // namespace coursegate::web_gateway
