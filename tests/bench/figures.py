@@ -7,6 +7,7 @@ import re
 TICKS = os.sysconf("SC_CLK_TCK")
 SHORT = bool(os.environ.get("BENCH_SHORT"))  # tests/bench/run --short: little of everything, and no bound is judged
 misses = []
+CORE_ALONE, ALL_MODULES = [], None  # for World(modules=)
 
 
 def usual(full, short):

@@ -1,0 +1,98 @@
+"""Bounds the SQL of one grant and one dashboard, with all modules enabled. These are the causes behind the benchmarks
+`latency` and `site`, and a busy machine does not change them. Run those benchmarks before raising a bound."""
+import re
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from support.site_data import KINDS_OF_STUDENTS, Students
+from support.sql_cost import Cost, cost_of, track_statements
+from support.world import COURSE, DAEMONS, World, eventually
+
+STUDENTS = 1000  # enough for a scan of their progress, grants or buyers to exceed the bounds
+REPEATS = 30  # each of a pool's four connections plans a statement six times before it keeps the plan
+# A grant takes 57 statements and about 640 buffers. On a slow machine the event log writes its events one by one, which
+# adds up to six statements. The plans are three deletions from outboxes, and libpqxx's SELECT 1 before five pipelines.
+MAX_PER_GRANT = Cost(statements=63, plans=8, buffers=800)
+MAX_PER_DASHBOARD = Cost(statements=2, plans=0, buffers=60)
+
+
+def pass_and_await_grant(world, student, lesson):
+    stepik_id, user = student
+    world.pass_lesson(stepik_id, lesson)
+    world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": user})
+    logged = "select 1 from accounts.feed where type = 'grant_issued' and user_id = %s"
+    eventually(120, "the grant is in the event log", lambda: world.sql(logged, user) and world.outboxes_empty())
+
+
+def dashboard_of(world, student):
+    request = urllib.request.Request(f"{world.gateway_url}/dashboard", headers={"Cookie": Students.cookie(student)})
+    with urllib.request.urlopen(request, timeout=60) as response:
+        return response.read().decode()
+
+
+def first_lesson(world):
+    return next(lesson for lesson, steps in world.lessons() if steps)
+
+
+@pytest.fixture(scope="module")
+def school():
+    """Yields a system with many students, and some more who have passed nothing yet."""
+    with World("sql_cost") as world:
+        track_statements(world)
+        world.start_all(stepik_sync={"STEPIK_SWEEP_SECONDS": "3600"})
+        first, *newcomers = world.enrol(REPEATS + 1)
+        world.attach([lesson for lesson, steps in world.connect_course() if steps])
+        swept = "select 1 from learning.v_course_health where last_good_sweep_at is not null"
+        eventually(120, "the first sweep ends", lambda: world.sql(swept))
+        pass_and_await_grant(world, first, first_lesson(world))  # this one also waits for the address trial
+        eventually(120, "all students are reconciled", lambda: not world.sql("select 1 from access.dirty"))
+        Students(world).grow_to(STUDENTS)
+        # These buyers are deleted ones, so no audit misses them at Boomstream.
+        world.sql(
+            "insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, scope, state, lane,"
+            " code_version, ends_at) select grant_id, user_id, course_id, subscription_code, boom_media, boom_media,"
+            " 'gone', lane, 1, now() from access.grants where buyer_id is null; analyze access.buyers"
+        )
+        # A connection compares its plans with those that it made while the tables were empty, so start without any.
+        for daemon in DAEMONS:
+            world.stop(daemon)
+            world.start(daemon, **world.started[daemon][1])
+        yield world, newcomers
+        world.assert_no_surprises()
+
+
+def assert_within(bound, cost, statements):
+    print(statements, cost, sep="\n")
+    assert cost.statements > bound.statements / 2, "the measurement has missed statements, or the bound is outdated"
+    assert cost.statements <= bound.statements
+    assert cost.plans <= bound.plans, "a statement is planned again on every call (decision 31)"
+    assert cost.buffers <= bound.buffers
+
+
+def test_one_grant(school):
+    """Counts everything from the request to check a student to the grant's entry in the event log."""
+    world, newcomers = school
+    lesson = first_lesson(world)
+    assert_within(MAX_PER_GRANT, *cost_of(world, lambda one: pass_and_await_grant(world, one, lesson), newcomers))
+
+
+def test_one_dashboard(school):
+    """The students have each passed half of the course."""
+    world, _ = school
+
+    def open_dashboard(student):
+        assert 'data-state="open"' in dashboard_of(world, student)
+
+    halfway = [(25 + n * KINDS_OF_STUDENTS) % STUDENTS for n in range(REPEATS)]
+    assert_within(MAX_PER_DASHBOARD, *cost_of(world, open_dashboard, halfway))
+
+
+def test_batched_requests_get_their_own_sessions(school):
+    """Concurrent requests share one look-up. Some of them have the same token, and some an unknown one."""
+    world, _ = school
+    unknown = STUDENTS
+    students = [3, unknown, 2, 2, 7, unknown, 5, 1] * 6
+    with ThreadPoolExecutor(len(students)) as threads:
+        for student, page in zip(students, threads.map(lambda one: dashboard_of(world, one), students)):
+            assert set(re.findall(r"Student (\d+)", page)) == (set() if student == unknown else {str(student)})

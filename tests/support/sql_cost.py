@@ -1,0 +1,39 @@
+"""Measures what an operation costs the database, without a clock, by pg_stat_statements."""
+import collections
+
+Cost = collections.namedtuple("Cost", "statements plans buffers")
+FREE = Cost(0, 0, 0)
+
+
+def track_statements(world):
+    """Call this before the daemons connect. Statements inside functions count towards their caller's buffers."""
+    world.sql("create extension pg_stat_statements")
+    for setting in ("track = 'top'", "track_planning = on", "track_utility = off"):
+        world.sql(f'alter database "{world.database}" set pg_stat_statements.{setting}')
+
+
+def _totals(world):
+    rows = world.sql(
+        "select userid::regrole::text, queryid, query, calls, plans, shared_blks_hit + shared_blks_read"
+        " from pg_stat_statements s join pg_database d on d.oid = s.dbid"
+        " where d.datname = current_database() and userid <> current_user::regrole"
+    )
+    return {row[:3]: Cost(*row[3:]) for row in rows}
+
+
+def cost_of(world, operation, arguments):
+    """Calls `operation` with each argument. Returns the Cost of one call, and a text that lists its statements.
+
+    Each statement counts with its minimum over the calls. That leaves out timers, retries and the first plans of a
+    connection, which all depend on how busy the machine is, and keeps what every call does.
+    """
+    samples, before = [], _totals(world)
+    for argument in arguments:
+        operation(argument)
+        after = _totals(world)
+        samples.append({key: [a - b for a, b in zip(cost, before.get(key, FREE))] for key, cost in after.items()})
+        before = after
+    minima = {key: Cost(*map(min, zip(*(sample.get(key, FREE) for sample in samples)))) for key in before}
+    costs = {key: cost for key, cost in minima.items() if cost.statements}
+    lines = [f"{role} {cost} {' '.join(query.split())[:100]}" for (role, _, query), cost in costs.items()]
+    return Cost(*map(sum, zip(FREE, *costs.values()))), "\n".join(sorted(lines))
