@@ -29,7 +29,7 @@ async function verdictOf(jws) {
   const header = decodeProtectedHeader(jws);
   assert.deepEqual(Object.keys(header), ['alg', 'kid', 'typ']);
   const jwk = await get(header.kid);
-  assert.deepEqual(Object.keys(jwk), ['kty', 'n', 'e', 'alg', 'use']);
+  assert.deepEqual(Object.keys(jwk).sort(), ['alg', 'e', 'kty', 'n', 'use']);
   let payload;
   try {
     ({ payload } = await jwtVerify(jws, await importJWK(jwk), { algorithms: ['RS256'] }));
