@@ -318,6 +318,11 @@ std::string world::group_code(const project& p) const
     return (series < 10 ? "SBXGRP0" : "SBXGRP") + std::to_string(series);
 }
 
+std::string world::students_code(const project& p) const
+{
+    return course_wide_singles(series_of(p)).front().first;
+}
+
 project& world::add_project(std::string key, std::string name)
 {
     projects_.push_back(std::make_unique<project>(std::move(key), std::move(name)));

@@ -148,6 +148,7 @@ public:
     std::string media_code(const project& p, std::int64_t lesson) const;
     std::string single_code(const project& p, std::int64_t lesson) const;
     std::string group_code(const project& p) const;
+    std::string students_code(const project& p) const; // of the single subscription with all videos
 
     // Telegram ----------------------------------------------------------------------------------------------
     telegram::messenger messenger;

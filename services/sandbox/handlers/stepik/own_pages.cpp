@@ -30,7 +30,8 @@ http::response applications(const world& w)
                         "</dd><dt>Client id</dt><dd>" + html_escaped(id) + "</dd><dt>Client secret</dt><dd>" +
                         html_escaped(a.client_secret) + "</dd><dt>Boomstream’s API key</dt><dd>" +
                         html_escaped(c->project_key) + "</dd><dt>Boomstream’s subscription</dt><dd>" +
-                        html_escaped(w.group_code(*w.find_project(c->project_key))) + "</dd></dl></section>";
+                        html_escaped(w.students_code(*w.find_project(c->project_key))) +
+                        "</dd></dl></section>";
     return framed("Stepik", "Your applications", rows);
 }
 
