@@ -27,7 +27,8 @@ def assert_modules_are_switched(machine):
         machine.run(f"coursegate-ctl modules {command}")
         machine.wait_ready()
         assert machine.run(state) == expected
-        assert (machine.attempt("coursegate-ctl orders").returncode == 0) == (expected == "active")
+        has_billing_responded = "There is no seller yet" in machine.attempt("coursegate-ctl orders").stderr
+        assert has_billing_responded == (expected == "active")
         assert ("coursegate_billing" in machine.run("rabbitmqctl -q list_users")) == (expected == "active")
 
 
