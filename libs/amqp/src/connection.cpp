@@ -521,8 +521,8 @@ void connection::require_not_found(const char* what)
         is_channel_closed ? static_cast<const amqp_channel_close_t*>(reply.reply.decoded) : nullptr;
     if (closing != nullptr && closing->reply_code == AMQP_ACCESS_REFUSED)
         throw refused_by_broker(AMQP_ACCESS_REFUSED,
-            fmt::format("RabbitMQ refused to {}: {}. From RabbitMQ 4.2.6 on, all daemons need the user of "
-                        "AMQP_URL (docs/operations/newer-servers.md)",
+            fmt::format("RabbitMQ refused to {}: {}. Import the current definitions, and avoid "
+                        "RabbitMQ 4.2.6 and 4.3.0 (docs/operations/newer-servers.md)",
                 what, from_amqp_bytes(closing->reply_text)));
     if (closing == nullptr || closing->reply_code != AMQP_NOT_FOUND) {
         check_reply(reply, what);

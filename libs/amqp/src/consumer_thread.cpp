@@ -231,7 +231,7 @@ void consumer_thread::check_queues(connection& c)
     if (steady::now() < next_check_)
         return;
     const bool is_whole = checks_++ % checks_per_full_check == 0 || !gone_.empty();
-    for (const auto& name : exchanges_of(configuration(), wanted_))
+    for (const auto& name : writable_exchanges(configuration(), wanted_))
         record_presence("exchange " + name, c.has_exchange(name));
     for (const auto& q : watched_) {
         if (!is_whole && q.ready == nullptr)

@@ -193,7 +193,7 @@ struct publisher::impl final : worker, broker_listener
     void serve(connection& c) override
     {
         // Publishing to a missing exchange closes the channel, and the messages would be retried endlessly.
-        for (const auto& name : exchanges_of(configuration(), wanted))
+        for (const auto& name : writable_exchanges(configuration(), wanted))
             if (!c.has_exchange(name))
                 throw connection_lost(
                     "exchange " + name +

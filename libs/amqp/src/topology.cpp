@@ -90,6 +90,13 @@ std::vector<std::string> exchanges_of(const settings& s, const topology& t)
     return out;
 }
 
+std::vector<std::string> writable_exchanges(const settings& s, const topology& t)
+{
+    auto out = exchanges_of(s, t);
+    std::erase(out, listeners_exchange(s.prefix));
+    return out;
+}
+
 void declare_queue(connection& c, const settings& s, const queue& q)
 {
     const auto full = full_name(s.prefix, q.name);

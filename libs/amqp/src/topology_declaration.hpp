@@ -21,5 +21,8 @@ arguments binding_headers(const queue& q, const std::string& binding);
 // Full names: a queue with its retry and dead queues, and the exchanges that a daemon with this topology needs.
 std::vector<std::string> with_retry_and_dead_queues(const std::string& full_queue);
 std::vector<std::string> exchanges_of(const settings& s, const topology& t);
+// Those that a daemon publishes to, and so may inspect. Any permission on the listeners exchange would let it
+// read or forge events, so it notices the loss of that one by its probes.
+std::vector<std::string> writable_exchanges(const settings& s, const topology& t);
 
 } // namespace coursegate::amqp

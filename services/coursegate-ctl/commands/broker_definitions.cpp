@@ -40,6 +40,24 @@ std::string publishable_keys_regex(const slices::slice& s)
     return "^(" + out + ")$";
 }
 
+// Matches the queues of `s`, without the prefix. Permissions do not tell queues from exchanges, so the names
+// of its two exchanges are excluded.
+std::string queues_regex(const slices::slice& s)
+{
+    return escape_regex(s.service) + "\\.(?!(copies|disabled)$).*";
+}
+
+// From RabbitMQ 4.2.7 on, counting a queue's messages takes any one permission on it. `write` is the harmless
+// one: it only allows binding the queue to an exchange that the user may read, and a daemon may read none.
+std::string writable_names_regex(const slices::slice& s)
+{
+    auto out = "events|events-missed|unheard|" + escape_regex(s.service) + "\\.copies";
+    if (s.service == "monitor") // It counts the messages of every queue.
+        for (const auto& other : slices::all())
+            out += "|" + queues_regex(other);
+    return out;
+}
+
 } // namespace
 
 nlohmann::json broker_definitions(const std::string& prefix, const login& admin,
@@ -62,13 +80,15 @@ nlohmann::json broker_definitions(const std::string& prefix, const login& admin,
             continue;
         const auto& user = found->second.user;
         add_user(found->second, "");
-        const auto service = escape_regex(slice.service);
         const auto dead = slice.redrives ? fmt::format("|{}\\..*\\.dead", p) : std::string();
         permissions.push_back({{"user", user}, {"vhost", vhost}, {"configure", "^$"},
-            {"write", fmt::format("^{}\\.(events|{}\\.copies)$", p, service)},
-            {"read", fmt::format("^({}\\.{}\\..*{})$", p, service, dead)}});
+            {"write", fmt::format("^{}\\.({})$", p, writable_names_regex(slice))},
+            {"read", fmt::format("^({}\\.{}{})$", p, queues_regex(slice), dead)}});
         topics.push_back({{"user", user}, {"vhost", vhost}, {"exchange", prefix + ".events"},
             {"write", publishable_keys_regex(slice)}, {"read", "^$"}});
+        // `write` on the queue `unheard` also covers the exchange of that name, so no routing key is allowed.
+        topics.push_back({{"user", user}, {"vhost", vhost}, {"exchange", prefix + ".unheard"},
+            {"write", "(?!)"}, {"read", "(?!)"}});
     }
     return {{"vhosts", {{{"name", vhost}}}}, {"users", users}, {"permissions", permissions},
         {"topic_permissions", topics}};

@@ -39,7 +39,7 @@ rights rights_of(const nlohmann::json& definitions, const std::string& name)
         if (p["user"] == name)
             out.permissions = p;
     for (const auto& t : definitions["topic_permissions"])
-        if (t["user"] == name)
+        if (t["user"] == name && t["exchange"].get<std::string>().ends_with(".events"))
             out.topics = t;
     REQUIRE(out.permissions.is_object());
     REQUIRE(out.topics.is_object());
@@ -56,7 +56,7 @@ TEST_CASE("each daemon has its own broker user, and only the administrator has m
     const auto d = broker_definitions("coursegate", make_login("admin"), daemons);
     CHECK(d["users"].size() == slices::all().size() + 1);
     CHECK(d["permissions"].size() == d["users"].size());
-    CHECK(d["topic_permissions"].size() == slices::all().size());
+    CHECK(d["topic_permissions"].size() == 2 * slices::all().size());
     for (const auto& u : d["users"]) {
         CHECK(u["tags"] == (u["name"] == "admin" ? "administrator" : ""));
         CHECK(u["password"] == "pw-" + u["name"].get<std::string>());
@@ -80,8 +80,8 @@ TEST_CASE("a daemon's broker user may use its own queues and publish its own eve
             for (const auto& q : other.queues)
                 for (const auto* more : {"", ".dead", ".retry.1s"}) {
                     const auto name = prefix + "." + q.name + more;
-                    for (const auto* what : {"configure", "write"})
-                        CHECK_FALSE(r.is_allowed(what, name));
+                    CHECK_FALSE(r.is_allowed("configure", name));
+                    CHECK(r.is_allowed("write", name) == (slice.service == "monitor"));
                     // a daemon that displays dead letters may read those, but no live queue
                     const bool parked = std::string(more) == ".dead" && slice.service == "web-gateway";
                     CHECK(r.is_allowed("read", name) == (own || parked));
@@ -99,6 +99,8 @@ TEST_CASE("a daemon's broker user may use its own queues and publish its own eve
         for (const auto& other : slices::all()) { // copies: retry, dead letter
             const bool own = other.service == slice.service;
             CHECK(r.is_allowed("write", prefix + "." + other.service + ".copies") == own);
+            for (const auto* exchange : {".copies", ".disabled"}) // Binding needs `read` on the source.
+                CHECK_FALSE(r.is_allowed("read", prefix + "." + other.service + exchange));
             CHECK(r.may_publish("probe." + other.service + ".work") == own);
         }
         CHECK(r.may_publish("redrive.stepik-sync.work") == (slice.service == "web-gateway"));
@@ -108,7 +110,7 @@ TEST_CASE("a daemon's broker user may use its own queues and publish its own eve
         for (const auto* exchange : {".events", ".listeners", ".unheard"}) {
             CHECK_FALSE(r.is_allowed("configure", prefix + exchange));
             CHECK_FALSE(r.is_allowed("read", prefix + exchange));
-            CHECK(r.is_allowed("write", prefix + exchange) == (std::string(exchange) == ".events"));
+            CHECK(r.is_allowed("write", prefix + exchange) == (std::string(exchange) != ".listeners"));
         }
         CHECK_FALSE(r.is_allowed("write", "other.events"));
         // a dot of the prefix is a dot, not any character
