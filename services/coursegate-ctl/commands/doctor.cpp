@@ -12,6 +12,7 @@
 #include "clients/settings_store.hpp"
 #include "clients/subprocess.hpp"
 #include "domain/connection_budget.hpp"
+#include "domain/container_settings.hpp"
 #include "domain/generated_settings.hpp"
 #include "domain/shared_logins.hpp"
 #include "storage/database_diagnostics.hpp"
@@ -472,6 +473,8 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
     x.run_checks("site", "journalctl -u caddy -n 50", "siteaway", [&] { check_site(x); });
     x.run_checks("bot", "journalctl -u coursegate@telegram-bot -n 30", "botbehind", [&] { check_bot(x); });
     x.run_checks("machine", "df -h", "diskfills", [&] { check_machine(x); });
+    for (auto& f : x.found)
+        f.fix = advice_for_deployment(x.all, f.fix);
 
     if (args.has("--json")) {
         nlohmann::json out{{"ok", x.found.empty()}, {"parts", x.parts}, {"probes", x.probes},

@@ -5,6 +5,7 @@
 #include "coursegate/base/encoding.hpp"
 
 #include <algorithm>
+#include <sstream>
 
 namespace coursegate::ctl {
 namespace {
@@ -87,6 +88,41 @@ std::vector<std::string> container_setting_errors(setting_values all, const std:
             out.push_back(
                 name + " must be empty: the site has the only public port, so bots use long polling");
     return out;
+}
+
+std::string advice_for_deployment(setting_values all, const std::string& advice)
+{
+    std::string program, verb, unit;
+    std::istringstream words(advice);
+    words >> program >> verb >> unit;
+    const bool is_single = is_given(all, "TOKEN_SECRET");
+    const bool is_image =
+        is_single || is_given(all, "ADMIN_PORT"); // On a host, each daemon has its own port.
+    if (!is_image || (program != "systemctl" && program != "journalctl"))
+        return advice;
+
+    // The servers and the proxy may be a provider's, so no command is right for all.
+    if (unit == "postgresql")
+        return "check that PostgreSQL is running and reachable";
+    if (unit == "rabbitmq-server")
+        return "check that RabbitMQ is running and reachable";
+    if (unit == "caddy")
+        return "check the proxy that serves APP_URL";
+    if (unit == "coursegate.target")
+        return is_single ? "restart the container" : "restart the daemons' containers";
+    if (!unit.starts_with("coursegate@"))
+        return advice;
+
+    const auto daemon = unit.substr(unit.find('@') + 1);
+    const bool is_restart = verb == "restart";
+    if (is_single)
+        return (is_restart ? "s6-svc -r /run/coursegate/" : "search the container's log for ") + daemon;
+    if (is_given(all, "KUBERNETES_SERVICE_HOST"))
+        return std::string("kubectl -n coursegate ") + (is_restart ? "rollout restart" : "logs --tail 30") +
+               " deploy/" + (daemon == "keep-queues" ? "ctl" : daemon);
+    // `docker compose restart` would keep the old image and settings.
+    return (is_restart ? "docker compose up -d --force-recreate " : "docker compose logs --tail 30 ") +
+           daemon;
 }
 
 } // namespace coursegate::ctl
