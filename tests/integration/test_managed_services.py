@@ -176,7 +176,10 @@ def test_doctor_compares_needs_with_limits(school):
     servers.sql(f"alter role {servers.name} connection limit 20")
     servers.limit_broker(connections=13)  # RabbitMQ 3.10 may admit one too many in a burst.
     eventually(60, "only the daemons and keep-queues are connected", lambda: servers.broker_connections() == 10)
-    database, broker = school.findings()
+    assert not [one for one in school.findings() if one.startswith("broker")]  # A probe would reach the limit.
+    school.kill_daemons()
+    eventually(60, "the daemons are gone", lambda: servers.broker_connections() == 0)
+    database, broker = (one for one in school.findings() if one.startswith(("database", "broker")))
     assert "up to 21 connections are needed, and 20 are allowed; set DATABASE_CONNECTIONS=3" in database
     assert broker.startswith("broker: up to 15 connections are needed, and ")
 

@@ -466,7 +466,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
     x.run_checks("broker", "systemctl restart rabbitmq-server", "outboxold", [&] {
         check_broker(x, broker);
         check_broker_guest(x);
-        x.add_limits(check_broker_limits(x.all));
+        x.add_limits(check_broker_limits(x.all, connection_probe::unless_daemons_run));
         x.is_broker_up = true;
     });
     x.run_checks("daemons", "systemctl restart coursegate.target", "daemonaway", [&] { check_daemons(x); });

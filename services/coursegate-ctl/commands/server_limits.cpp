@@ -94,7 +94,7 @@ limits_report check_database_limits(const setting_values& all, int instances)
     return out;
 }
 
-limits_report check_broker_limits(const setting_values& all, int instances)
+limits_report check_broker_limits(const setting_values& all, connection_probe probe, int instances)
 {
     auto env = environment_of(all);
     const auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
@@ -115,6 +115,10 @@ limits_report check_broker_limits(const setting_values& all, int instances)
         return out;
     }
     const int held = broker_connections_held(running_daemons(broker));
+    if (held > 0 && probe == connection_probe::unless_daemons_run) {
+        out.notes.emplace_back("the connection limit is not tested while daemons are connected");
+        return out;
+    }
     if (const int allowed = held + amqp::available_connections(broker, connections - held);
         allowed < connections)
         out.shortage =
@@ -130,7 +134,7 @@ void fit_to_servers(setting_values& all, int instances)
     print_or_throw("database", check_database_limits(all, instances));
     // prepare_servers() creates a missing user, or says how to.
     if (broker_login_error(all, broker_logins.owner, "coursegate-ctl").empty())
-        print_or_throw("broker", check_broker_limits(all, instances));
+        print_or_throw("broker", check_broker_limits(all, connection_probe::always, instances));
 }
 
 } // namespace coursegate::ctl

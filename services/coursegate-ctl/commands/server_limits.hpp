@@ -16,9 +16,17 @@ struct limits_report
     std::string fix;
 };
 
+// The broker's connection limit shows only when connections are opened until it refuses one. Meanwhile it
+// also refuses a daemon that reconnects.
+enum class connection_probe
+{
+    always,
+    unless_daemons_run,
+};
+
 // Both throw if the owner cannot log in. The first also throws transaction_pooler_error.
 limits_report check_database_limits(const setting_values& all, int instances = 1);
-limits_report check_broker_limits(const setting_values& all, int instances = 1);
+limits_report check_broker_limits(const setting_values& all, connection_probe probe, int instances = 1);
 
 // Lowers DATABASE_CONNECTIONS in `all` until the pools fit, and prints the notes. Throws std::runtime_error for
 // a shortage that remains, or a transaction pooler. It leaves the servers as they were.
