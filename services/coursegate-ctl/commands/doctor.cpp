@@ -231,6 +231,8 @@ std::vector<std::string> unreachable_hosts(const std::string& metrics)
     for (const auto& [host, state] : metric_samples(metrics, "coursegate_upstream_circuit", "host"))
         if (state == "2" && host != "webhooks" && !host.ends_with("-posters") && !host.ends_with("-covers"))
             out.push_back(host);
+    for (const auto& daemon : all_daemon_names()) // web-gateway has circuits for them, but they are no hosts.
+        std::erase(out, daemon);
     return out;
 }
 
