@@ -16,15 +16,35 @@
 #include "coursegate/slices/enabled_modules.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <stdexcept>
 
 namespace coursegate::ctl {
 namespace {
 
 constexpr int containers_in_a_redeploy = 2; // the old one runs until the new one responds
+
+// s6 ignores names that begin with a dot.
+constexpr auto setting_names_file = ".setting-names.json";
+
+// Asking the daemons starts each of them, so container-setup saves their answers for later commands.
+// deploy/container/start empties the directory first, so the file is never another version's.
+std::map<std::string, std::vector<std::string>> saved_settings_by_daemon()
+{
+    std::ifstream file(std::filesystem::path("/run/coursegate") / setting_names_file);
+    const auto saved = nlohmann::json::parse(file, nullptr, false);
+    std::map<std::string, std::vector<std::string>> out;
+    for (const auto& daemon : enabled_daemon_names()) {
+        if (!saved.contains(daemon)) // also if the file is missing or incomplete
+            return settings_by_daemon();
+        saved.at(daemon).get_to(out[daemon]);
+    }
+    return out;
+}
 
 void require_room_for_redeploy(setting_values all)
 {
@@ -74,7 +94,7 @@ void export_container_settings()
     files.throw_if_errors();
     const slices::scoped_modules restored{slices::enabled_modules()}; // each command chooses its own
     enable_configured_modules(given);
-    for (const auto& [name, value] : derive_container_settings(given, settings_by_daemon()))
+    for (const auto& [name, value] : derive_container_settings(given, saved_settings_by_daemon()))
         ::setenv(name.c_str(), value.c_str(), 1);
 }
 
@@ -95,8 +115,11 @@ int run_container_setup(runtime::environment&, const std::vector<std::string>& a
     prepare_servers(all);
 
     services.emplace_back("keep-queues");
+    const std::filesystem::path directory = args.positional()[0];
     for (const auto& name : services)
-        std::filesystem::create_directories(std::filesystem::path(args.positional()[0]) / name);
+        std::filesystem::create_directories(directory / name);
+    std::ofstream names(directory / setting_names_file);
+    names << nlohmann::json(settings_by_daemon()).dump();
     return 0;
 }
 
