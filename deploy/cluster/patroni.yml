@@ -30,8 +30,7 @@ bootstrap:
 
 postgresql:
   listen: 0.0.0.0:5432
-  data_dir: /var/lib/postgresql/15/coursegate
-  bin_dir: /usr/lib/postgresql/15/bin
+  # The script `server` sets data_dir and bin_dir for the installed version.
   basebackup: {checkpoint: fast} # otherwise a new replica waits for a minute or more
   pgpass: /var/lib/postgresql/.pgpass
   parameters:
