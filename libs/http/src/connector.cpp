@@ -119,6 +119,7 @@ async::task<std::shared_ptr<transport>> connector::connect(
     const auto* proxy = proxies_.proxy_for(to, where.host);
     auto finding = proxy ? proxied_paths(target, *proxy, end, why) : direct_paths(target, end, why);
     const auto paths = co_await std::move(finding);
+    std::string handshake_error;
     for (std::size_t i = 0; i < paths.size(); ++i) {
         const auto now = std::chrono::steady_clock::now();
         if (now >= end)
@@ -136,10 +137,12 @@ async::task<std::shared_ptr<transport>> connector::connect(
         if (why.empty() && !limit.has_expired())
             co_return t;
         throw_if_cancelled(co_await asio::this_coro::cancellation_state);
-        if (limit.has_expired())
-            why = "TLS: handshake timed out";
+        handshake_error = limit.has_expired() ? "TLS: handshake timed out" : why;
         t->close();
     }
+    // An unreachable IPv6 address must not hide the expired certificate behind the IPv4 address.
+    if (!handshake_error.empty())
+        why = handshake_error;
     if (!paths.empty())
         target.clear_dns_cache();
     if (proxy)
