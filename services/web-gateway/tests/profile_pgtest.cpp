@@ -164,7 +164,7 @@ TEST_CASE("the profile API offers the same actions as the profile pages")
              {"America/Argentina/Buenos_Aires", "America/Argentina/Buenos_Aires"}, {"Europe/Kyiv", "Kyiv"}})
     {
         CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"time_zone": ")" + zone + "\"}").at("/time_zone") ==
-              zone);
+              (shown == "Kyiv" ? "Europe/Kyiv" : shown));
         CHECK(c.b.get("/profile").contains("selected>" + shown + "<"));
     }
     for (const std::string none :

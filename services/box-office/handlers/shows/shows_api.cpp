@@ -10,6 +10,7 @@
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/time_zones.hpp"
 #include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -87,7 +88,7 @@ show_input parse_show_input(const http::request& request)
     s.about = body.optional_text("about").value_or("");
     s.starts_at = site::validate_time(body.text("starts_at"), "starts_at");
     s.ends_at = site::validate_time(body.text("ends_at"), "ends_at");
-    s.time_zone = body.text("time_zone");
+    s.time_zone = site::canonical_zone_name(body.text("time_zone"));
     s.is_online = body.optional_flag("is_online").value_or(false);
     s.is_live = body.optional_flag("is_live").value_or(false);
     s.recording_days =

@@ -258,6 +258,7 @@ user_profile validate_settings(user_profile params, const std::string& time_zone
     params.language = validate_locale(params.language, "locale");
     if (params.time_zone != time_zone_now && !is_time_zone(params.time_zone))
         throw invalid("time_zone", "Invalid time zone.");
+    params.time_zone = canonical_zone_name(params.time_zone); // the database server may lack the old names
     return params;
 }
 
