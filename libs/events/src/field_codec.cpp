@@ -219,6 +219,11 @@ void field_codec::flag(const char* name, bool& value)
     process_field(name, value, events::read_flag);
 }
 
+void field_codec::flag(const char* name, std::optional<bool>& value)
+{
+    process_field(name, value, events::read_flag);
+}
+
 void field_codec::text(const char* name, std::string& value)
 {
     process_field(name, value, events::read_text);

@@ -73,7 +73,7 @@ constexpr db::statement end_orders_off_sale{"billing.end_orders_off_sale", R"(
 
 // The orders of an account that was just merged into another are about to move to that account.
 constexpr db::statement select_former_guest{"billing.order_of_former_guest", R"(
-    select o.order_id, o.user_id, p.listed_title, p.listed_path, l.course_id
+    select o.order_id, o.user_id, p.listed_title, p.listed_path, l.course_id, o.given_by is null as has_asked
     from billing.products p join billing.orders o using (product_id)
     join billing.v_listings l on l.item_id = p.product_id and l.slice = p.listed_by
     where p.is_restricted and p.happens_at > now() and l.happens_at > now() and o.state = 'paid' and o.total = 0
@@ -102,12 +102,13 @@ bool revoke_ineligible_order(db::transaction& tx)
     const auto r = found[0];
     const auto order_id = db::get<base::uuid>(r, "order_id");
     revoke_order_access(tx, order_id);
-    events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+    const auto from =
+        events::sender::course_update(db::get<std::int64_t>(r, "course_id"), db::get<bool>(r, "has_asked"));
+    events::notice_wanted n(from, db::get<base::uuid>(r, "user_id"),
         "order/" + base::to_string(order_id) + "/lapsed", say("Your free seat at “{title}” was released"),
         say("It was included in a season pass or course that no longer covers the event date. Your "
             "ticket is no longer valid."),
         {{"title", db::get<std::string>(r, "listed_title")}});
-    n.course_id = db::get<std::int64_t>(r, "course_id");
     n.set_link(db::get<std::string>(r, "listed_path"), say("View event"));
     outbox::add(tx, service, n);
     return true;

@@ -46,7 +46,7 @@ constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
     with taken as (update billing.codes c set taken = taken + 1 from billing.orders o
         where o.order_id = $1 and c.code_id = o.code_id and (most_uses is null or taken < most_uses)
-          and (select count(*) from billing.orders u where u.code_id = c.code_id and u.user_id = o.user_id and u.holds_use)
+          and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.holds_use)
             < most_per_person
         returning o.order_id)
     update billing.orders set holds_use = true where order_id in (select order_id from taken))"};
@@ -176,9 +176,10 @@ events::notice_wanted purchase_notification(db::transaction& tx, const order& o,
 // A custom amount grants no access, so it has its own notification.
 events::notice_wanted custom_amount_notification(db::transaction& tx, const order& o, std::int64_t course_id)
 {
-    auto n = order_notification(events::sender::school(), o, "paid", say("Thank you!"),
-        say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
-        {{"amount", format_amount_for_buyer(tx, o, o.total.parts)}});
+    auto n =
+        order_notification(events::sender::course_if(o.is_given, course_id), o, "paid", say("Thank you!"),
+            say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
+            {{"amount", format_amount_for_buyer(tx, o, o.total.parts)}});
     n.course_id = course_id;
     return n;
 }
@@ -233,7 +234,7 @@ void notify_partial_payment(
     db::transaction& tx, const order& o, std::int64_t at_hand, const events::cause& because)
 {
     const auto lacks = o.total.parts - at_hand;
-    auto n = order_notification(events::sender::school(), o, "lacks/" + std::to_string(lacks),
+    auto n = order_notification(events::sender::reply(), o, "lacks/" + std::to_string(lacks),
         say("Partial payment received"),
         say("{amount} is still due for “{title}”. Pay by {until}, or your partial payment will be "
             "refunded."),
@@ -250,7 +251,7 @@ void refund_surplus_and_notify(
     refund_surplus(tx, o.order_id, amount, std::string(refund_reason_label(s.why)));
     // The notification gets a fresh key, because two surpluses of the same amount need two notifications.
     outbox::add(tx, service,
-        order_notification(events::sender::school(), o, "back/" + base::to_string(base::new_uuid()),
+        order_notification(events::sender::reply(), o, "back/" + base::to_string(base::new_uuid()),
             say("Your refund of {amount} is on its way"), refund_explanation(s.why),
             {{"amount", format_amount_for_buyer(tx, o, s.refund_amount)}}),
         because);
@@ -334,7 +335,7 @@ void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, c
     const auto o = read_order(r);
     const money amount{db::get<std::int64_t>(r, "amount"), o.total.currency};
     outbox::add(tx, service,
-        order_notification(events::sender::school(), o, "refund/" + base::to_string(refund_id),
+        order_notification(events::sender::reply(), o, "refund/" + base::to_string(refund_id),
             say("{amount} refunded"),
             say("Your refund for “{title}” may take a few days to appear on your statement."),
             {{"amount", format_amount_for_buyer(tx, o, amount.parts)}, {"title", o.title}}),

@@ -161,7 +161,7 @@ void decline_refund(
         throw validation_error("answer", say("Enter a short reason for the buyer."));
     tx.exec(update_request, order_id, std::string("declined"), why);
     const auto id = base::to_string(order_id);
-    events::notice_wanted n(events::sender::school(), o.user_id, "order/" + id + "/refund-declined",
+    events::notice_wanted n(events::sender::reply(), o.user_id, "order/" + id + "/refund-declined",
         say("The seller declined the refund request"), say("“{title}”, order {number}"),
         {{"title", o.title}, {"number", std::to_string(o.number)}});
     n.set_link("/purchases/" + id, say("View order"));

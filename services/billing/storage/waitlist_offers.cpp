@@ -34,17 +34,19 @@ constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
 constexpr db::statement delete_dropped_entry{
     "billing.delete_dropped_entry", "delete from billing.waiting where product_id = $1 and user_id = $2"};
 
-constexpr db::statement select_first_due{"billing.select_first_due",
-    "select product_id, user_id from billing.due_waitlist_entries(null) order by since limit 1"};
+constexpr db::statement select_first_due{"billing.select_first_due", R"(
+    with due as (select * from billing.due_waitlist_entries(null)),
+      hoarding as materialized (select product_id, billing.hoarding_networks(product_id) as networks from due group by 1)
+    select product_id, user_id from due join hoarding using (product_id) join billing.waiting w using (product_id, user_id)
+    order by (w.network = any (networks)) is true, w.since limit 1)"};
 
-// An offer lasts for half of the time until the event, so that the next person has a chance, too.
 constexpr db::statement lock_due_entry{"billing.lock_due_entry", R"(
     select w.*, p.title, coalesce((select email from accounts.v_emails where user_id = $2), '') as email,
       (select min(course_id) from billing.product_contents where product_id = $1) as course_id,
       coalesce((select currency from billing.prices where product_id = $1
         order by currency <> w.currency, currency limit 1), w.currency) as priced_in,
-      least(now() + interval '24 hours', p.until, now() + greatest(interval '10 minutes',
-        coalesce((p.happens_at - now()) / 2, interval '24 hours'))) as until
+      least(p.until, billing.offer_deadline(now(), billing.offer_duration($1, $2, w.quantity),
+        billing.product_time_zone($1), p.happens_at)) as until
     from billing.waiting w join billing.products p using (product_id)
     where w.product_id = $1 and w.user_id = $2 and w.order_id is null
       and not exists (select from billing.orders o where o.user_id = $2 and o.product_id = $1 and o.state = 'open')
@@ -74,7 +76,7 @@ events::notice_wanted waitlist_notification(
     const pqxx::row& r, const std::string& what, std::string_view heading, std::string_view text)
 {
     const auto product = base::to_string(db::get<base::uuid>(r, "product_id"));
-    events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+    events::notice_wanted n(events::sender::reply(), db::get<base::uuid>(r, "user_id"),
         "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(r, "since")) + "/" + what,
         heading, text,
         {{"title", title_with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))}});
@@ -151,6 +153,7 @@ bool offer_next_seat(db::transaction& tx)
     w.currency = parse_currency(db::get<std::string>(r, "priced_in")).value();
     w.quantity = db::get<int>(r, "quantity");
     w.came_by = db::get<std::string>(r, "came_by");
+    w.network = db::get_optional<std::string>(r, "network");
     w.is_offer = true;
     const auto placed = place_order(tx, w);
     if (placed.refusal == order_error::sold_out) // late money or a gift has just taken the seats

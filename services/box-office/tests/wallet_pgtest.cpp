@@ -46,7 +46,7 @@ struct reminder_fixture : school
         return query_value(R"(
             select coalesce(string_agg(concat_ws(' ', u.first_name, split_part(n->>'fact', '/', 4),
                 case when (n->'urgent')::boolean then 'urgent' end, case when n ? 'qr_codes' then 'qr' end,
-                case when n ? 'sender_course_id' then 'refusable' end), ', ' order by u.first_name), '')
+                case when n ->> 'is_requested' = 'false' then 'unasked' end), ', ' order by u.first_name), '')
             from (select body::jsonb->'data' as n from tickets.outbox) o join accounts.users u on u.id = (n->>'user_id')::uuid)");
     }
 };
@@ -81,7 +81,8 @@ TEST_CASE("attendees are reminded a day and an hour before, once for each start 
     CHECK_THROWS(
         testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys, s.pages.translations()); }));
     s.sql("alter table tickets.outbox drop constraint crashes");
-    CHECK(s.send_due_reminders() == "Anna day, Clara day, Student day refusable");
+    // Clara is the author, and telegram-bot applies no limit to staff.
+    CHECK(s.send_due_reminders() == "Anna day, Clara day unasked, Student day unasked");
     CHECK(s.send_due_reminders().empty());
     s.sql("update accounts.users set quiet_from = null, quiet_to = null where id = " +
           s.quoted(asleep.user_id));
@@ -91,14 +92,14 @@ TEST_CASE("attendees are reminded a day and an hour before, once for each start 
     s.sql("update tickets.shows set starts_at = now() + interval '22 hours'");
     CHECK(s.send_due_reminders().empty());
     s.set_start_in("22 hours");
-    CHECK(s.send_due_reminders() == "Anna day, Asleep day, Clara day, Student day refusable");
+    CHECK(s.send_due_reminders() == "Anna day, Asleep day, Clara day unasked, Student day unasked");
     s.set_start_in("5 hours");
     CHECK(s.send_due_reminders().empty());
 
     s.set_start_in("59 minutes");
     CHECK(
         s.send_due_reminders() ==
-        "Anna hour urgent qr, Asleep hour urgent qr, Clara hour, Late hour urgent qr, Student hour refusable");
+        "Anna hour urgent qr, Asleep hour urgent qr, Clara hour unasked, Late hour urgent qr, Student hour unasked");
     s.set_start_in("9 minutes");
     CHECK(s.send_due_reminders().empty());
     s.sql("update tickets.shows set state = 'cancelled'");

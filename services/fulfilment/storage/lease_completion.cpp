@@ -50,7 +50,7 @@ constexpr db::statement delete_cancelled_file{
 events::notice_wanted task_notification(const locked_task& t, const lease_end& e, const std::string& what,
     std::string_view heading, std::string_view text, const char* place)
 {
-    events::notice_wanted out(events::sender::school(), t.user_id,
+    events::notice_wanted out(events::sender::reply(), t.user_id,
         "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
     if (!e.message.empty())
         out.values.emplace(place, truncate_text(e.message, max_quote_length));

@@ -7,7 +7,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// A student has paid for one of the authors' courses, or is enrolled in one. For an offer ($3), an enrolment counts
+// A student has paid for one of the authors' courses, or is enrolled in one. Except for videos, an enrolment counts
 // only after the person has signed in, because an author can write any address beside a Stepik ID.
 constexpr db::statement select_senders{"telegram.senders_of", R"(
     with authors as (select user_id from accounts.v_roles where role = 'author' and course_id = $2),
@@ -27,8 +27,7 @@ constexpr db::statement lock_counts{
     "telegram.lock_counts", "select pg_advisory_xact_lock(hashtextextended('telegram.unasked_notices', 0))"};
 
 constexpr db::statement select_sender_status{"telegram.select_sender_status", R"(
-    select exists (select from accounts.v_refused_senders where user_id = $1 and sender = any ($4::text[])) as is_refused,
-      (select token from telegram.unasked_notices where user_id = $1 and fact = $2) as token,
+    select (select token from telegram.unasked_notices where user_id = $1 and fact = $2) as token,
       exists (select from telegram.unasked_notices where user_id = $1 and course_id = $3 and is_offer) as had_offer,
       (select coalesce(max(n), 0)::int from (select count(*) as n from telegram.unasked_notices, unnest(senders) sender
         where is_counted and admitted_at > now() - interval '1 day' and sender like 'user/%'
@@ -38,29 +37,54 @@ constexpr db::statement insert_admitted{"telegram.insert_admitted", R"(
     insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)
     values ($1, $2, $3, $4::text[], $5, $6) returning token)"};
 
+constexpr db::statement select_block{"telegram.select_block", R"(
+    select from accounts.v_refused_senders where user_id = $1 and sender in (select 'course/' || $2::bigint
+      union all select 'user/' || user_id from accounts.v_roles where role = 'author' and course_id = $2))"};
+
+constexpr db::statement select_staff_recipient{"telegram.select_staff_recipient", R"(
+    select from accounts.v_roles where user_id = $1 and (course_id = $2 or role in ('admin', 'support', 'ops'))
+    union all select from accounts.v_team_members where user_id = $1 and course_id = $2)"};
+
 } // namespace
+
+std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notice_wanted& n)
+{
+    if (n.sender_course_id)
+        return unsolicited_notification{n.user_id, n.fact, *n.sender_course_id, unsolicited_kind::offer};
+    if (!n.course_id || n.is_requested.value_or(false) ||
+        !tx.exec(select_staff_recipient, n.user_id, *n.course_id).empty())
+        return std::nullopt;
+    return unsolicited_notification{n.user_id, n.fact, *n.course_id, unsolicited_kind::update};
+}
+
+bool has_blocked_course(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
+{
+    return !tx.exec(select_block, user_id, course_id).empty();
+}
 
 admission check_sender_limits(db::transaction& tx, const unsolicited_notification& n)
 {
-    const auto found = tx.exec(select_senders, n.user_id, n.course_id, n.is_offer)[0];
+    const bool is_offer = n.kind == unsolicited_kind::offer;
+    const bool is_video = n.kind == unsolicited_kind::video;
+    const auto found = tx.exec(select_senders, n.user_id, n.course_id, !is_video)[0];
     auto senders = db::get<std::vector<std::string>>(found, "authors");
     const bool is_student = db::get<bool>(found, "is_student");
-    if (!n.is_offer && (is_student || senders.empty()))
+    if (is_video && (is_student || senders.empty()))
         return {};
+    if (has_blocked_course(tx, n.user_id, n.course_id))
+        return {"recipient blocked the sender"};
     senders.push_back("course/" + std::to_string(n.course_id));
 
     tx.exec(lock_counts);
     const auto sender_status = tx.exec(select_sender_status, n.user_id, n.fact, n.course_id, senders)[0];
-    if (db::get<bool>(sender_status, "is_refused"))
-        return {"recipient blocked the sender"};
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
         return {"", token};
-    if (!is_student && n.is_offer && db::get<bool>(sender_status, "had_offer"))
+    if (!is_student && is_offer && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
     if (!is_student && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
         return {"the sender has reached the daily limit"};
     const auto row =
-        tx.exec(insert_admitted, n.user_id, n.fact, n.course_id, senders, n.is_offer, !is_student)[0];
+        tx.exec(insert_admitted, n.user_id, n.fact, n.course_id, senders, is_offer, !is_student)[0];
     return {"", db::get<base::uuid>(row, "token")};
 }
 

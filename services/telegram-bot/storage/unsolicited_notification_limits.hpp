@@ -7,6 +7,7 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/notice_wanted.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -17,14 +18,19 @@ namespace coursegate::telegram_bot {
 // For each author, in 24 hours, to people who are not that author's students.
 inline constexpr int daily_unsolicited_limit = 50;
 
+enum class unsolicited_kind
+{
+    update, // everybody can block it
+    offer,  // an invitation or a gift: likewise, and a non-student gets one for each course
+    video,  // about unlocked or expiring videos, which students always get
+};
+
 struct unsolicited_notification
 {
     base::uuid user_id{};
     std::string fact; // a fact that comes again, for another channel, counts once
     std::int64_t course_id = 0;
-    // True for an invitation or a gift: everybody can refuse it, and a non-student gets one for each course. False for
-    // notifications about unlocked or expiring videos, which students always get.
-    bool is_offer = false;
+    unsolicited_kind kind = unsolicited_kind::update;
 };
 
 struct admission
@@ -34,5 +40,11 @@ struct admission
         token{}; // for the link that blocks the senders; nullopt: the notification has no link
 };
 admission check_sender_limits(db::transaction& tx, const unsolicited_notification& n);
+
+// Returns nullopt if no limit applies: the notification names no course, is a reply, or goes to the course's staff.
+std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notice_wanted& n);
+
+// Whether the user has blocked the course or one of its authors.
+bool has_blocked_course(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id);
 
 } // namespace coursegate::telegram_bot

@@ -3,10 +3,12 @@
 
 #include "handlers/delivery/cleanup_and_backlog_metrics.hpp"
 #include "handlers/notifications/expiry_reminders.hpp"
+#include "storage/notification_requests.hpp"
 #include "storage/send_queue.hpp"
 #include "storage/unsolicited_notification_limits.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/qr_path.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;
@@ -58,6 +60,13 @@ struct request_fixture : notification_fixture
         advance_time(2h + 1min);
         notify_due_students();
     }
+    std::int64_t count_copies_of(const std::string& marker)
+    {
+        std::int64_t out = 0;
+        for (const std::string name : {"wanted_notices", "notices", "messages", "mail_queue"})
+            out += count_rows("telegram." + name + " t where t::text like '%" + marker + "%'");
+        return out;
+    }
     int count_messages() { return count_rows("telegram.messages"); }
 };
 
@@ -103,6 +112,51 @@ TEST_CASE("a notification requested twice is sent once")
         d.query_value(
             "select string_agg(coalesce(left(wanted, 1), '-'), '' order by fact) from telegram.wanted_notices") ==
         "-{"); // the sent text is erased
+}
+
+TEST_CASE("erasure leaves nothing in a notification to another reader, at any stage")
+{
+    request_fixture d;
+    const auto boris = d.add_student(901);
+    const auto mention = [&](const std::string& fact) {
+        auto n = d.make_event(fact);
+        n.values["address"] = "Marker";
+        n.about_user_id = boris;
+        d.request_notification(n);
+    };
+    mention("sent");
+    d.simulate_send_outcome("sent");
+    CHECK(d.count_copies_of("Marker") == 0);
+
+    mention("queued message");
+    d.request_notification(d.make_event("about nobody"));
+    d.sql("update accounts.users set notice_telegram = false");
+    mention("queued email");
+    d.start_quiet_hours();
+    mention("postponed");
+    CHECK(d.count_copies_of("Marker") == 5); // three requests, a message and an email
+
+    d.sql("update accounts.users set deleted_at = now() where telegram_id = 901");
+    db::session(d.settings_as("telegram-bot")).transact([&](db::transaction& tx) {
+        erase_notifications_about(tx, boris);
+    });
+    mention("late");
+    CHECK(d.count_copies_of("Marker") == 0);
+    CHECK(d.count_rows("telegram.messages where state = 'waiting'") == 1);
+}
+
+TEST_CASE("a QR code is never stored in a readable form")
+{
+    request_fixture d;
+    const base::keyring keys{base::secret(std::string(44, 'A'))};
+    d.ctx.keys = &keys;
+    auto n = d.make_event();
+    n.qr_codes["Ticket"] = "/T/0123";
+    CHECK_THAT(d.deliver_event(n), Catch::StartsWith("qr_codes:"));
+    n.qr_codes["Ticket"] = events::encrypt_qr_path(keys, "/T/0123");
+    d.request_notification(n);
+    CHECK(d.count_rows("telegram.messages where secret_box is not null") == 1);
+    CHECK(d.count_copies_of("/T/0123") == 0);
 }
 
 TEST_CASE("a page that exists in the Mini App opens there")
@@ -344,6 +398,52 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
         sent);
     d.request_notification(d.make_event()); // no author has caused this notification
     CHECK(d.count_messages() == sent + 1);
+}
+
+TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by default")
+{
+    request_fixture d;
+    const auto author = base::to_string(d.add_student(901));
+    const auto anna = base::to_string(d.anna);
+    d.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) values ('" + author + "', 'author', 5)");
+    const auto arrives = [&](events::sender from) {
+        events::notice_wanted n(from, d.anna, base::to_string(base::new_uuid()), heading, heading);
+        n.course_id = 5;
+        n.urgent = true;
+        const int before = d.count_messages();
+        d.request_notification(n);
+        return d.count_messages() > before;
+    };
+    CHECK(arrives(events::sender::school()));
+    CHECK(arrives(events::sender::course_update(5, false)));
+    CHECK(d.count_rows("telegram.messages where body like '%block-sender?token=%'") == 2);
+
+    SECTION("the author is blocked")
+    {
+        d.sql("insert into accounts.refused_senders values ('" + anna + "', 'user/" + author + "')");
+    }
+    SECTION("the course is blocked")
+    {
+        d.sql("insert into accounts.refused_senders values ('" + anna + "', 'course/5')");
+    }
+    SECTION("48 others were notified today")
+    {
+        d.sql("insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)"
+              " select gen_random_uuid(), 'f', 5, '{user/" +
+              author + "}', true, true from generate_series(1, 48)");
+    }
+    SECTION("it is night")
+    {
+        d.start_quiet_hours();
+    }
+    CHECK_FALSE(arrives(events::sender::school()));
+    CHECK_FALSE(arrives(events::sender::course(5)));
+    CHECK_FALSE(arrives(events::sender::course_update(5, false)));
+    CHECK(arrives(events::sender::course_update(5, true)));
+    CHECK(arrives(events::sender::reply()));
+    d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + anna + "', 'author', 5)");
+    CHECK(arrives(events::sender::school()));
 }
 
 TEST_CASE("the email of an invitation has the link that blocks its sender")

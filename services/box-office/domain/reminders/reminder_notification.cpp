@@ -14,7 +14,7 @@ events::notice_wanted reminder_notification(const show& s, const std::string& st
 {
     const bool is_hour = step == "hour";
     const bool watches = s.is_live && !who.has_door;
-    events::notice_wanted n(events::sender::course_if(who.is_unasked, s.course_id), who.user_id,
+    events::notice_wanted n(events::sender::course_update(s.course_id, !who.is_unasked), who.user_id,
         "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
         is_hour ? say("Starting soon: “{title}”") : say("Reminder: “{title}”"),
         watches       ? say("The live stream starts {when}.")

@@ -53,7 +53,7 @@ bool requires_notification(const show& before, const show& after)
 events::notice_wanted show_change_notification(const show& before, const show& after,
     const base::uuid& recipient, bool has_opted_in, base::time_point now)
 {
-    events::notice_wanted n(events::sender::course_if(!has_opted_in, after.course_id), recipient,
+    events::notice_wanted n(events::sender::course_update(after.course_id, has_opted_in), recipient,
         "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
         change_notification_heading(before, after), change_notification_text(before, after),
         {{"title", after.title}});

@@ -45,14 +45,14 @@ events::notice_wanted tickets_issued_notification(
 
 events::notice_wanted transfer_received_notification(const ticket& t, const base::uuid& user_id)
 {
-    return ticket_notification(events::sender::school(), t, user_id, transfer_deduplication_key(t),
+    return ticket_notification(events::sender::reply(), t, user_id, transfer_deduplication_key(t),
         say("Your ticket: “{title}”"), say("You accepted a ticket. “{title}” starts {when}."));
 }
 
 events::notice_wanted transfer_completed_notification(const ticket& t)
 {
-    return ticket_notification(events::sender::school(), t, t.holder_id.value(),
-        transfer_deduplication_key(t), say("Your ticket has been transferred"),
+    return ticket_notification(events::sender::reply(), t, t.holder_id.value(), transfer_deduplication_key(t),
+        say("Your ticket has been transferred"),
         say("The recipient accepted ticket {number} for “{title}”. Your code for it is no longer valid."));
 }
 
@@ -66,14 +66,15 @@ events::notice_wanted refund_requested_notification(const ticket& t, const base:
 }
 
 events::notice_wanted tickets_returned_notification(
-    const std::vector<ticket>& returned, const base::uuid& return_id)
+    const std::vector<ticket>& returned, const base::uuid& return_id, bool has_asked)
 {
     const auto& t = returned.front();
-    auto n = ticket_notification(events::sender::school(), t, t.holder_id.value(),
-        "tickets/" + base::to_string(t.order_id) + "/returned/" + base::to_string(return_id),
-        say("Your ticket is no longer valid"),
-        say("The seller cancelled these tickets for “{title}”: {number}. Any refund goes to the person "
-            "who paid."));
+    auto n =
+        ticket_notification(events::sender::course_update(t.course_id, has_asked), t, t.holder_id.value(),
+            "tickets/" + base::to_string(t.order_id) + "/returned/" + base::to_string(return_id),
+            say("Your ticket is no longer valid"),
+            say("The seller cancelled these tickets for “{title}”: {number}. Any refund goes to the person "
+                "who paid."));
     for (std::size_t i = 1; i < returned.size(); ++i)
         n.values["number"] += ", " + std::to_string(returned[i].number);
     return n;
@@ -81,7 +82,7 @@ events::notice_wanted tickets_returned_notification(
 
 events::notice_wanted refund_declined_notification(const ticket& t)
 {
-    return ticket_notification(events::sender::school(), t, t.holder_id.value(),
+    return ticket_notification(events::sender::reply(), t, t.holder_id.value(),
         "ticket/" + base::to_string(t.ticket_id) + "/declined", say("The seller declined the refund request"),
         say("Ticket {number} for “{title}” is still valid."));
 }

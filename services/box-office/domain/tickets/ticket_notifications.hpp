@@ -26,7 +26,7 @@ events::notice_wanted refund_requested_notification(const ticket& t, const base:
 // Tells the holder that these tickets to one show are no longer valid. An order that is paid again brings its tickets
 // back, so each return needs its own `return_id`.
 events::notice_wanted tickets_returned_notification(
-    const std::vector<ticket>& returned, const base::uuid& return_id);
+    const std::vector<ticket>& returned, const base::uuid& return_id, bool has_asked);
 
 // Tells the holder that the seller has declined the refund.
 events::notice_wanted refund_declined_notification(const ticket& t);

@@ -20,15 +20,38 @@ $$;
 create view shows_without_pass as
     select s.show_id from shows s join show_sizes z using (show_id) where not z.needs_pass or s.is_live and not s.is_online;
 
--- Each person once. `has_asked`: the person has ordered, holds a ticket or a season pass, or waits.
+-- Runs as its owner, as a view does.
+create function is_gift_order(of_order uuid) returns boolean
+language plpgsql stable security definer set search_path = tickets, pg_temp as $$
+begin
+    return exists (select from billing.v_goods_sales where order_id = of_order and is_given);
+end $$;
+
+-- Tickets that their holders have ordered, or accepted from somebody. The others are gifts of the staff, and
+-- notifications about them are unsolicited.
+create view v_requested_tickets as
+    select ticket_id, show_id, holder_id as user_id, state = 'valid' as is_valid from tickets
+    where holder_id is distinct from buyer_id or not is_gift_order(order_id);
+
+-- Whether the person has a ticket or a season pass for the show that is no gift of the staff.
+create function has_asked_to_attend(of_show uuid, person uuid) returns boolean language plpgsql stable as $$
+begin
+    return exists (select from tickets.v_requested_tickets where show_id = of_show and user_id = person and is_valid)
+        or exists (select from tickets.shows s cross join tickets.seasons_for(s) k
+            join billing.v_bought_goods b on b.item_id = k.kind_id
+            where s.show_id = of_show and b.user_id = person and b.since < s.ends_at and b.until > s.starts_at
+                and not tickets.is_gift_order(b.order_id));
+end $$;
+
+-- Each person once. `has_asked`: the person has ordered, waits, or has asked to attend.
 create function people_to_notify(of_show uuid) returns table (user_id uuid, has_asked boolean) language sql stable as $$
-    select p.user_id, bool_or(p.has_asked) from (
-        select t.holder_id as user_id, true as has_asked from tickets.tickets t where t.show_id = of_show and t.state = 'valid'
-        union all select o.user_id, true from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
+    select p.user_id, bool_or(p.has_asked) or tickets.has_asked_to_attend(of_show, p.user_id) from (
+        select t.holder_id as user_id, false as has_asked from tickets.tickets t where t.show_id = of_show and t.state = 'valid'
+        union all select o.user_id, not o.is_given from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
             where k.show_id = of_show and o.state in ('open', 'paid')
         union all select w.user_id, true from tickets.kinds k join billing.v_waiting w on w.product_id = k.kind_id
             where k.show_id = of_show
-        union all select h.user_id, true from tickets.shows s join tickets.shows_without_pass using (show_id)
+        union all select h.user_id, false from tickets.shows s join tickets.shows_without_pass using (show_id)
             cross join tickets.season_holders(s) h where s.show_id = of_show and s.state <> 'draft'
         union all select c.user_id, false from tickets.shows s cross join tickets.students_of_course(s.course_id) c
             where s.show_id = of_show and s.audience = 'course' and s.state <> 'draft') p
@@ -100,9 +123,9 @@ create view v_listing_guests as
         union all select user_id from students_of_course(s.course_id) where s.audience = 'course') g
     where k.is_pass and s.state = 'announced' and s.ends_at > now();
 
-create function buyers_of_item(item uuid) returns table (user_id uuid, since timestamptz, until timestamptz)
+create function buyers_of_item(item uuid) returns table (user_id uuid, since timestamptz, until timestamptz, order_id uuid)
 language sql stable as $$
-    select user_id, since, until from billing.v_bought_goods where item_id = item
+    select user_id, since, until, order_id from billing.v_bought_goods where item_id = item
 $$;
 
 -- In plpgsql, which keeps its plan: stage asks every second.
@@ -132,3 +155,26 @@ create view v_stream_rights as
 create view v_show_insiders as
     select s.show_id, c.user_id from shows s cross join students_of_course(s.course_id) c where s.audience = 'course'
     union all select show_id, holder_id from tickets where holder_id is not null;
+
+-- Whether the season pass has admitted its holder between these times: at an entrance, or to a stream without a ticket.
+create function is_season_used(season_id uuid, person uuid, valid_from timestamptz, valid_until timestamptz) returns boolean
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select exists (select from shows s
+        where s.state = 'announced' and valid_from < s.ends_at and valid_until > s.starts_at
+            and season_id in (select kind_id from seasons_for(s))
+            and coalesce(
+                (select bool_or(k.is_pass and coalesce(f.scanned_at, f.watched_at) is not null)
+                 from ticket_facts f join kinds k using (kind_id)
+                 where f.show_id = s.show_id and f.holder_id = person and f.state = 'valid'),
+                exists (select from tickets.v_watchers w
+                    where w.show_id = s.show_id and w.user_id = person and w.until >= s.postponed_at)))
+$$;
+
+-- Billing's refund button covers a whole order, so it is hidden if the buyer may not return one of the tickets.
+create view v_used_goods as
+    select distinct t.order_id, t.kind_id as item_id from tickets t join shows s using (show_id)
+    where t.state = 'valid' and (t.holder_id is distinct from t.buyer_id or s.starts_at <= now() and s.state <> 'cancelled'
+        or exists (select from scans c where c.ticket_id = t.ticket_id and c.is_let_in)
+        or s.is_live and watched_at(t) is not null)
+    union all select b.order_id, k.kind_id from kinds k cross join buyers_of_item(k.kind_id) b
+    where k.season is not null and is_season_used(k.kind_id, b.user_id, b.since, b.until);

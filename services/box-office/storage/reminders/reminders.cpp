@@ -39,11 +39,11 @@ constexpr db::statement lock_show_for_share{
 // a cancellation. All instances insert in one order, so they can't deadlock.
 constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     with due as (
-        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, a.is_unasked, n.locale, n.time_zone
+        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, n.locale, n.time_zone
         from tickets.shows s
         join tickets.reminder_steps r on r.step = $2 and s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
         cross join (
-            select user_id, bool_or(why = 'ticket') as is_holder, bool_and(why = 'course') as is_unasked
+            select user_id, bool_or(why = 'ticket') as is_holder
             from tickets.v_admitted where show_id = $1 group by user_id) a
         join accounts.v_notice_settings n using (user_id)
         where s.show_id = $1 and s.timed_at <= s.starts_at - r.opens - r.known_for
@@ -58,7 +58,8 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     new as (
         insert into tickets.reminders (show_id, starts_at, step, user_id)
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
-    select user_id, is_holder, is_unasked, locale, time_zone, exists (select from tickets.ticket_facts f
+    select user_id, is_holder, not tickets.has_asked_to_attend(show_id, user_id) as is_unasked,
+        locale, time_zone, exists (select from tickets.ticket_facts f
         where f.holder_id = due.user_id and f.show_id = $1 and f.state = 'valid' and f.has_door) as has_door
     from due join new using (user_id))"};
 

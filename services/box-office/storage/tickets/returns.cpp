@@ -13,6 +13,9 @@
 namespace coursegate::box_office {
 namespace {
 
+constexpr db::statement select_requested_ticket{
+    "tickets.select_requested_ticket", "select from tickets.v_requested_tickets where ticket_id = $1"};
+
 constexpr db::statement select_return_terms{"tickets.return_terms",
     "select currency, piece, percent, is_by_the_piece from billing.v_return_terms where order_id = $1"};
 
@@ -96,7 +99,8 @@ void publish_goods_returned(db::transaction& tx, std::int64_t course_id)
 
 void notify_tickets_returned(db::transaction& tx, const std::vector<ticket>& returned)
 {
-    outbox::add(tx, "box-office", tickets_returned_notification(returned, base::new_uuid()));
+    const bool has_asked = !tx.exec(select_requested_ticket, returned.front().ticket_id).empty();
+    outbox::add(tx, "box-office", tickets_returned_notification(returned, base::new_uuid(), has_asked));
 }
 
 refund_terms load_refund_terms(db::transaction& tx, const ticket& t)

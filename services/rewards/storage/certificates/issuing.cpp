@@ -40,6 +40,9 @@ constexpr db::statement insert_signed_version{"rewards.add_version", R"(
       state = case state when 'earned' then 'issued' else state end
     where certificate_id = $1)"};
 
+constexpr db::statement select_holder_time_zone{
+    "rewards.select_holder_time_zone", "select time_zone from accounts.v_students where user_id = $1"};
+
 constexpr db::statement update_certificate_order{"rewards.update_certificate_order",
     "update rewards.certificates set order_id = $2 where certificate_id = $1"};
 
@@ -134,6 +137,9 @@ private:
             p.courses.push_back({course.course_id, course.title, course.passed});
         p.exam = c.facts.exam;
         p.date = std::max(earned.earned_at, c.facts.exam_passed_at.value_or(earned.earned_at));
+        p.time_zone =
+            db::get_first<std::string>(tx_.exec(select_holder_time_zone, c.facts.user_id), "time_zone")
+                .value_or("UTC");
         if (c.facts.order_id)
             tx_.exec(update_certificate_order, earned.certificate_id, c.facts.order_id);
         sign_next_version(tx_, signing_, cached_signing_key(), earned, std::move(p));
@@ -195,7 +201,7 @@ certificate mark_revoked(db::transaction& tx, const design& d, const base::uuid&
     tx.exec(update_revoked, certificate_id, staff_id, reason);
     auto c = find_certificate(tx, certificate_id).value();
     publish_certificate_event(tx, c, cause_of_change(by));
-    notify_certificate_state(tx, d, c, by != nullptr);
+    notify_certificate_state(tx, d, c, true); // staff cause a refund, too
     return c;
 }
 
@@ -205,7 +211,7 @@ certificate mark_restored(
     tx.exec(update_restored, certificate_id);
     auto c = find_certificate(tx, certificate_id).value();
     publish_certificate_event(tx, c, cause_of_change(by));
-    notify_certificate_restored(tx, d, c, by != nullptr);
+    notify_certificate_restored(tx, d, c);
     return c;
 }
 

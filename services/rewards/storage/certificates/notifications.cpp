@@ -87,9 +87,9 @@ void notify_certificate_state(db::transaction& tx, const design& d, const certif
     notify_certificate_holder(tx, d, c, is_unasked, content);
 }
 
-void notify_certificate_restored(db::transaction& tx, const design& d, const certificate& c, bool is_unasked)
+void notify_certificate_restored(db::transaction& tx, const design& d, const certificate& c)
 {
-    notify_certificate_holder(tx, d, c, is_unasked,
+    notify_certificate_holder(tx, d, c, true,
         {unique_notification_key("restored"), say("Your certificate is valid again"),
             say("Your certificate “{title}” has been restored. Its link is unchanged."),
             say("View certificate"), "/certificates"});

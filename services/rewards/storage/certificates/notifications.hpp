@@ -18,6 +18,6 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
 void notify_certificate_state(db::transaction& tx, const design& d, const certificate& c, bool is_unasked);
 
 // Notifies the holder that a revocation has been undone.
-void notify_certificate_restored(db::transaction& tx, const design& d, const certificate& c, bool is_unasked);
+void notify_certificate_restored(db::transaction& tx, const design& d, const certificate& c);
 
 } // namespace coursegate::rewards

@@ -13,6 +13,8 @@ create table viewings (
     since timestamptz not null default now(),
     seen_at timestamptz not null default now(), -- the last token, or the last request that was not rejected
     counted_at timestamptz, -- the last request for the live video
+    played_at timestamptz, -- the last request for the live video or the recording
+    devices_per_ticket integer not null default 1,
     clients jsonb not null default '{}', -- the IP address and user agents that the token is bound to
     is_loose boolean not null default false, -- see bound_clients()
     refused_at timestamptz, -- the last rejection that a loose token would have avoided
@@ -29,6 +31,7 @@ create table viewed_minutes (
     user_id uuid not null,
     minute timestamptz not null,
     seconds double precision not null check (seconds between 0 and 60),
+    tickets integer not null default 1, -- the highest tickets_in_use()
     primary key (show_id, user_id, minute)
 ) with (fillfactor = 80);
 create index viewed_minutes_by_user on viewed_minutes (user_id);
@@ -48,7 +51,6 @@ create table token_counts (
 create table live_guests (
     user_id uuid not null,
     show_id uuid not null,
-    is_unasked boolean not null, -- admitted without a ticket for this show
     is_told boolean not null, -- staff need no notification
     primary key (user_id, show_id)
 );
@@ -150,8 +152,8 @@ begin
         end if;
         update stage.viewings set ended = 'moved'
         where viewing_id in (select viewing_id from stage.viewings_to_evict(show, person, session, devices));
-        insert into stage.viewings (token_hash, show_id, user_id, session_id, is_staff, recording_days)
-        values (new_hash, show, person, session, a.is_staff, a.recording_days);
+        insert into stage.viewings (token_hash, show_id, user_id, session_id, is_staff, recording_days, devices_per_ticket)
+        values (new_hash, show, person, session, a.is_staff, a.recording_days, per_ticket);
     end if;
     update stage.token_counts set tokens = tokens + 1 where user_id = person and show_id = show;
     verdict := 'watch';
@@ -199,6 +201,16 @@ create function device_type(program text) returns text language sql immutable as
         when program ~ 'Android' then 'tablet' else 'computer' end
 $$;
 
+-- How many tickets a person needs for the devices that play now, `v` among them. A reloaded page leaves its viewing
+-- behind, so another viewing of the same session counts only if it has played since the previous request of `v`.
+create function tickets_in_use(v viewings) returns integer language plpgsql stable as $$
+begin
+    return 1 + (select greatest(count(distinct coalesce(session_id, viewing_id)) filter (where (session_id = v.session_id) is not true),
+            count(*) filter (where played_at >= v.played_at))
+        from stage.viewings where user_id = v.user_id and show_id = v.show_id and viewing_id <> v.viewing_id
+            and ended is null and played_at > now() - interval '15 seconds') / v.devices_per_ticket;
+end $$;
+
 -- Adds the time since the last request, split at the minute boundary. So a duplicate request adds nothing, and the
 -- next request makes up for a lost one. A gap counts 10 seconds at most, because the viewer may have paused. The first
 -- request counts half an interval, which is what a viewer watches after the last request on average.
@@ -206,17 +218,20 @@ create function record_live_watch_time(v viewings) returns void language plpgsql
 declare
     begun timestamptz := greatest(coalesce(v.counted_at, now() - interval '2 seconds'), now() - interval '10 seconds');
 begin
-    insert into stage.viewed_minutes as m (show_id, user_id, minute, seconds)
-    select v.show_id, v.user_id, minute, extract(epoch from least(now(), minute + interval '1 minute') - greatest(begun, minute))
+    insert into stage.viewed_minutes as m (show_id, user_id, minute, tickets, seconds)
+    select v.show_id, v.user_id, minute, stage.tickets_in_use(v),
+        extract(epoch from least(now(), minute + interval '1 minute') - greatest(begun, minute))
     from generate_series(date_trunc('minute', begun), now(), interval '1 minute') minute where begun < now()
-    on conflict (show_id, user_id, minute) do update set seconds = least(m.seconds + excluded.seconds, 60);
+    on conflict (show_id, user_id, minute) do update
+    set seconds = least(m.seconds + excluded.seconds, 60), tickets = greatest(m.tickets, excluded.tickets);
 end $$;
 
 -- One request of an edge is the access check, the heartbeat and the count of minutes. The arrays hold one request at
 -- each position. Returns a row for each request that is not rejected: its position, from 1, and whether the stream has
--- anything for this viewer now.
+-- anything for this viewer now. `device_slot` names one of the devices that the user may have at once, so a new token
+-- or viewing session brings no new allowance of connections.
 create function authorize_edge_requests(hashes bytea[], shows uuid[], purposes text[], networks text[], programs text[])
-returns table (nth bigint, is_open boolean) language plpgsql
+returns table (nth bigint, is_open boolean, device_slot text) language plpgsql
 set enable_seqscan = off as $$ -- the cached plans may date from the minute before a show, when the tables were empty
 declare
     q record;
@@ -247,12 +262,15 @@ begin
         if q.purpose = 'picture' and q.state = 'live' and not v.is_staff then
             perform stage.record_live_watch_time(v);
         elsif q.purpose = 'recording' and not v.is_staff then
-            perform stage.record_replay_watch_time(v.show_id, v.user_id);
+            perform stage.record_replay_watch_time(v);
         end if;
         update stage.viewings set seen_at = now(), clients = bound, device = coalesce(device, stage.device_type(q.program)),
+            played_at = case when q.purpose = 'recording' or q.purpose = 'picture' and q.state = 'live' then now() else played_at end,
             counted_at = case when q.purpose = 'picture' and q.state in ('live', 'away') then greatest(counted_at, now()) else counted_at end
         where viewing_id = v.viewing_id;
         nth := q.nth;
+        select md5(v.user_id || '/' || count(*) filter (where o.show_id = v.show_id and o.viewing_id < v.viewing_id))
+        into device_slot from stage.viewings o where o.user_id = v.user_id and o.ended is null;
         -- The video is some seconds behind, so the last seconds arrive after the end.
         is_open := q.purpose in ('chat', 'recording') or v.is_staff or q.state in ('live', 'away')
             or (q.ended_at > now() - interval '5 seconds') is true;
@@ -282,12 +300,12 @@ begin
     end if;
     with admitted as materialized (
         select r.*, s.show_id from stage.live_shows() s, lateral (
-            select user_id, bool_and(why <> 'ticket') as is_unasked, bool_or(why = 'staff') as is_staff
+            select user_id, bool_or(why = 'staff') as is_staff
             from tickets.v_stream_rights where show_id = s.show_id group by user_id) r
         where s.state in ('live', 'away') or s.state <> 'over' and now() between s.starts_at - interval '30 minutes' and s.ends_at),
     gone as (
         delete from stage.live_guests g
         where not exists (select from admitted a where (a.user_id, a.show_id) = (g.user_id, g.show_id)))
-    insert into stage.live_guests select user_id, show_id, is_unasked, is_staff from admitted a
+    insert into stage.live_guests select user_id, show_id, is_staff from admitted a
     where not exists (select from stage.live_guests g where (a.user_id, a.show_id) = (g.user_id, g.show_id));
 end $$;

@@ -35,7 +35,9 @@ constexpr db::statement mark_notified_viewers{"stage.mark_called_guests", R"(
         limit 200 for update of g skip locked)
     update stage.live_guests g set is_told = true from due join stage.live_shows() s using (show_id)
     where (g.user_id, g.show_id) = (due.user_id, due.show_id)
-    returning g.user_id, g.show_id, g.is_unasked, s.course_id, s.title, s.began_at, exists (
+    returning g.user_id, g.show_id, not exists (select from tickets.v_requested_tickets t
+        where t.show_id = g.show_id and t.user_id = g.user_id and t.is_valid) as is_unasked,
+      s.course_id, s.title, s.began_at, exists (
         select from stage.viewings v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
             and v.seen_at > s.began_at - interval '40 seconds') as is_there)"};
 
@@ -61,7 +63,7 @@ bool notify_audience_batch(db::transaction& tx)
         if (g.is_there)
             continue;
         const auto id = base::to_string(g.show_id);
-        events::notice_wanted n(events::sender::course_if(g.is_unasked, g.course_id), g.user_id,
+        events::notice_wanted n(events::sender::course_update(g.course_id, !g.is_unasked), g.user_id,
             "stream_began/" + id + "/" + base::to_iso8601(g.began_at), say("We are live: “{title}”"),
             say("The stream has started. Join now."), {{"title", g.title}});
         n.set_link("/live/" + id, say("Watch"));

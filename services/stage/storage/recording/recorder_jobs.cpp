@@ -59,7 +59,7 @@ constexpr db::statement select_unannounced_recording{"stage.select_unannounced_r
 // author's limit.
 constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
     select r.user_id, stage.recording_until(false, max(r.recording_days), s.ended_at) as until,
-        bool_and(r.why <> 'ticket')
+        not exists (select from tickets.v_requested_tickets t where t.show_id = $1 and t.user_id = r.user_id and t.is_valid)
             or (select count(*) > 2 from stage.stream_states where show_id = $1 and state = 'over') as is_unasked
     from tickets.v_stream_rights r join stage.streams s using (show_id)
     where show_id = $1 and r.why <> 'staff' and (r.user_id > $2) is not false
@@ -177,8 +177,9 @@ bool notify_recording_ready(db::transaction& tx)
         if (!s)
             break;
         last = db::get<base::uuid>(row, "user_id");
-        events::notice_wanted n(events::sender::course_if(db::get<bool>(row, "is_unasked"), s->course_id),
-            *last, fact, heading, say("You can watch it until {ends}."), {{"title", s->title}});
+        events::notice_wanted n(
+            events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last, fact,
+            heading, say("You can watch it until {ends}."), {{"title", s->title}});
         n.until = n.times["ends"] = db::get<base::time_point>(row, "until");
         n.course_id = s->course_id;
         n.set_link(s->viewer_page_path(), say("Watch recording"));

@@ -5,6 +5,7 @@
 #include "storage/member_lists.hpp"
 #include "storage/notification_requests.hpp"
 #include "storage/outgoing_messages.hpp"
+#include "storage/unsolicited_notification_limits.hpp"
 
 #include "coursegate/slices/page_roles.hpp"
 
@@ -86,6 +87,10 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
     const auto who = find_student_by_telegram(tx, s.telegram_id);
     auto n = member_notification(s, news, who);
     if (who && s.step == "tell_loss") { // as a notification it goes by email where the bot can't write
+        // Members have asked to join, so no limit applies. But an owner can also add people, so a block does.
+        if (has_blocked_course(tx, who->user_id, news.course_id))
+            return;
+        n.is_requested = true;
         n.user_id = who->user_id;
         if (news.course_id != 0)
             n.course_id = news.course_id;

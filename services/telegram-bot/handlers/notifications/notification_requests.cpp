@@ -10,6 +10,8 @@
 #include "storage/notification_requests.hpp"
 #include "storage/unsolicited_notification_limits.hpp"
 
+#include "coursegate/events/qr_path.hpp"
+
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
@@ -33,7 +35,7 @@ bool is_whole_number(const std::string& text)
     return text.size() <= 18 && text.find_first_not_of("0123456789") == text.npos;
 }
 
-std::string validation_error_of(const texts::catalogue& texts, const events::notice_wanted& e)
+std::string validation_error_of(const bot_context& ctx, const events::notice_wanted& e)
 {
     if (const auto n = e.values.find("n"); n != e.values.end() && !is_whole_number(n->second))
         return "values.n: must be an integer";
@@ -41,14 +43,15 @@ std::string validation_error_of(const texts::catalogue& texts, const events::not
         return e.link ? "button: is required when link is set" : "link: is required when button is set";
     if (e.qr_codes.size() > 10)
         return "qr_codes: must have at most 10 items";
-    for (const auto& [caption, path] : e.qr_codes)
-        if (!path.starts_with('/') || path.size() > 500)
-            return "qr_codes: each item must be a path of at most 500 bytes";
-    auto error = validation_error_of(texts, e, "heading", e.heading);
+    for (const auto& [caption, encrypted] : e.qr_codes)
+        if (const auto path = events::decrypt_qr_path(*ctx.keys, encrypted);
+            !path || !path->starts_with('/') || path->size() > 500)
+            return "qr_codes: each item must be an encrypted path of at most 500 bytes";
+    auto error = validation_error_of(ctx.texts, e, "heading", e.heading);
     if (error.empty())
-        error = validation_error_of(texts, e, "text", e.text);
+        error = validation_error_of(ctx.texts, e, "text", e.text);
     if (error.empty() && e.button)
-        error = validation_error_of(texts, e, "button", *e.button);
+        error = validation_error_of(ctx.texts, e, "button", *e.button);
     return error;
 }
 
@@ -101,11 +104,10 @@ void append_support_message(
 }
 
 void queue_requested_notification(db::transaction& tx, const bot_context& ctx, const subscriber& who,
-    const notification_request& n, const std::string& bot, bool is_quiet)
+    const notification_request& n, const std::optional<unsolicited_notification>& unsolicited,
+    const std::string& bot, bool is_quiet)
 {
-    admission admitted;
-    if (n.event.sender_course_id)
-        admitted = check_sender_limits(tx, {who.user_id, n.event.fact, *n.event.sender_course_id, true});
+    const auto admitted = unsolicited ? check_sender_limits(tx, *unsolicited) : admission{};
     if (!admitted.dropped.empty()) {
         drop_notification_request(tx, n.event, admitted.dropped);
         return;
@@ -135,10 +137,11 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     if (n.event.fact.starts_with(removal_key_prefix)) // access often ends at midnight
         by_telegram.is_silent = is_quiet;
     std::vector<message> qr_images;
-    for (const auto& [caption, path] : n.event.qr_codes)
-        qr_images.push_back({escape_html(truncate_text(caption, 300)), {}, true, ctx.site + path});
+    for (const auto& [caption, encrypted] : n.event.qr_codes)
+        if (const auto path = events::decrypt_qr_path(*ctx.keys, encrypted))
+            qr_images.push_back({escape_html(truncate_text(caption, 300)), {}, true, ctx.site + *path});
     enqueue_notification(
-        tx, who, notification, std::move(by_telegram), std::move(by_mail), std::move(qr_images));
+        tx, who, notification, std::move(by_telegram), std::move(by_mail), std::move(qr_images), ctx.keys);
     link_request_to_notification(tx, n.event, notification.id);
 }
 
@@ -147,7 +150,7 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
 async::task<events::verdict> on_notice_wanted::operator()(
     const events::notice_wanted& e, events::message_context&) const
 {
-    if (auto error = validation_error_of(ctx.texts, e); !error.empty())
+    if (auto error = validation_error_of(ctx, e); !error.empty())
         co_return events::verdict::dead_letter(std::move(error));
     auto body = [&](db::transaction& tx) { save_notification_request(tx, e); };
     co_await ctx.db.transact(body);
@@ -158,7 +161,10 @@ bool send_requested_notifications(
     db::transaction& tx, const bot_context& ctx, const subscriber& who, bool has_mail, bool is_quiet)
 {
     bool some_wait = false;
-    for (const auto& n : list_pending_requests(tx, who.user_id)) {
+    for (auto& n : list_pending_requests(tx, who.user_id)) {
+        const auto unsolicited = as_unsolicited(tx, n.event);
+        if (unsolicited) // an author cannot override the recipient's quiet hours and opt-outs
+            n.event.urgent = false;
         if (!who.has_account)
             drop_notification_request(tx, n.event, "account not found");
         else if (n.event.until && *n.event.until <= who.now)
@@ -166,7 +172,7 @@ bool send_requested_notifications(
         else if (is_quiet && !n.event.urgent)
             some_wait = true;
         else if (const auto bot = choose_channel(tx, ctx, who, has_mail, n))
-            queue_requested_notification(tx, ctx, who, n, *bot, is_quiet);
+            queue_requested_notification(tx, ctx, who, n, unsolicited, *bot, is_quiet);
         else
             drop_notification_request(tx, n.event, "recipient is unreachable");
     }

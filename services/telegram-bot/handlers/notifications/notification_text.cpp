@@ -177,7 +177,7 @@ email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, cons
 events::notice_wanted completion_notification(
     const base::uuid& user_id, std::int64_t course_id, const std::string& title)
 {
-    events::notice_wanted out(events::sender::school(), user_id,
+    events::notice_wanted out(events::sender::reply(), user_id,
         std::string(completion_key_prefix) + std::to_string(course_id), say("You have completed “{course}”!"),
         say("You solved every task. Congratulations!"), {{"course", title}});
     out.course_id = course_id;

@@ -89,9 +89,11 @@ create table wanted_notices (
     tried_telegram boolean not null default false, -- Telegram rejected it: it goes by email
     dropped text, -- why no notification is sent
     known_at timestamptz not null default now(),
+    about_user_id uuid, -- another person whom it names or quotes
     primary key (user_id, fact)
 );
 create index wanted_notices_waiting on wanted_notices (user_id) where notice_id is null and dropped is null;
+create index wanted_notices_by_subject on wanted_notices (about_user_id) where about_user_id is not null;
 create index wanted_notices_by_notice on wanted_notices (notice_id) where notice_id is not null;
 
 -- What an author sends to people who are not their students has a daily limit.
@@ -100,7 +102,7 @@ create table unasked_notices (
     fact text not null,
     course_id bigint not null,
     senders text[] not null, -- 'course/<id>', and 'user/<id>' of each of its authors at that time
-    is_offer boolean not null, -- an invitation or a gift; false: about unlocked or expiring videos
+    is_offer boolean not null, -- an invitation or a gift
     is_counted boolean not null, -- the recipient was not a student of the senders
     token uuid not null unique default gen_random_uuid(), -- in the link that blocks the sender; it grants nothing else
     admitted_at timestamptz not null default now(),

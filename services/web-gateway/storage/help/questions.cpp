@@ -59,7 +59,9 @@ constexpr db::statement select_courses_to_ask{"accounts.courses_to_ask", R"(
 
 // One person's messages wait for each other, and for the end of the account, so that the limits hold.
 constexpr db::statement lock_asker{"accounts.lock_asker",
-    "select from accounts.users where id = $1 and deleted_at is null for no key update"};
+    R"(
+    select pg_advisory_xact_lock(hashtextextended('accounts.asker/' || mailbox_id, 0))
+    from accounts.users where id = $1 and deleted_at is null for no key update)"};
 
 constexpr db::statement lock_question{
     "accounts.lock_question", "select from accounts.questions where question_id = $1 for update"};
@@ -67,7 +69,8 @@ constexpr db::statement lock_question{
 constexpr db::statement count_asked_today{"accounts.count_asked_today", R"(
     select count(*)::int as messages, (count(*) filter (where m.nth = 1))::int as questions
     from accounts.questions q join accounts.question_messages m using (question_id)
-    where q.user_id = $1 and not m.is_answer and m.written_at > now() - interval '1 day')"};
+    where q.user_id = any (array(select other_id from accounts.v_same_person where user_id = $1) || $1::uuid)
+      and not m.is_answer and m.written_at > now() - interval '1 day')"};
 
 constexpr db::statement insert_question{"accounts.insert_question", R"(
     insert into accounts.questions (question_id, user_id, course_id, bot)
@@ -139,6 +142,7 @@ void notify_staff_of_question(db::transaction& tx, const question_thread& q, con
         if (q.course_id)
             n.values["course"] = q.course;
         n.course_id = q.course_id;
+        n.about_user_id = q.user_id;
         n.set_link("/admin/questions/" + base::to_string(q.question_id), say("Reply on the site"));
         outbox::add(tx, service_name, n);
     }
@@ -146,7 +150,7 @@ void notify_staff_of_question(db::transaction& tx, const question_thread& q, con
 
 void notify_asker_of_answer(db::transaction& tx, const question_thread& q, const std::string& fact)
 {
-    events::notice_wanted n(events::sender::school(), q.user_id, fact, say("Your question has been answered"),
+    events::notice_wanted n(events::sender::reply(), q.user_id, fact, say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
     n.course_id = q.course_id;
     n.urgent = q.in_bot; // a reply in a chat comes to people who want no notifications, too

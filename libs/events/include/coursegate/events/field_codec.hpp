@@ -32,6 +32,7 @@ public:
     void count(const char* name, int& value);                     // 0 to 2^31 - 1
     void page(const char* name, int& value);                      // 1 to 2^31 - 1
     void flag(const char* name, bool& value);
+    void flag(const char* name, std::optional<bool>& value);
     void text(const char* name, std::string& value); // not empty
     void text(const char* name, std::optional<std::string>& value);
     void slug(const char* name, std::string& value); // [a-z][a-z0-9_]*

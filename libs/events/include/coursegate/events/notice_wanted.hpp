@@ -2,7 +2,7 @@
 // any daemon, in the transaction of the change that it reports; read by telegram-bot, which knows how to
 // reach people, and web-gateway's feed.
 //
-//   events::notice_wanted n(events::sender::school(), user_id, "ticket/" + id,
+//   events::notice_wanted n(events::sender::reply(), user_id, "ticket/" + id,
 //       say("Your ticket is here"), say("It begins {when}."));
 //   n.times = {{"when", begins_at}};
 //   n.set_link("/tickets/" + id, say("To the ticket"));
@@ -16,31 +16,35 @@
 
 namespace coursegate::events {
 
-// Who is accountable for a notification. Every notification has to name its sender, so that no new feature
-// lets an author write to strangers without a limit.
-class sender
+// Who is accountable for a notification. By default, one that names a course counts towards its authors' daily
+// limit, is never urgent, and can be blocked. Only replies, and notifications to the course's staff, are exempt.
+struct sender
 {
-public:
-    // The course's staff cause the notification, and the recipient has not asked for it (an invitation, a
-    // gift). It counts towards a daily limit, and the recipient can block the sender.
-    static sender course(std::int64_t course_id) { return sender(course_id); }
+    // An invitation or a gift. Somebody who is not a student gets only one for each course.
+    static sender course(std::int64_t course_id) { return {.offering_course_id = course_id}; }
 
-    // No limit applies. Use it only where no author can reach a stranger: the recipient is one of the staff,
-    // or the notification is about the recipient's own order, ticket or request.
-    static sender school() { return sender(std::nullopt); }
+    // The recipient has asked for this very thing, by an order, a question or a submission. Receiving a gift is no
+    // request.
+    static sender reply() { return {.is_requested = true}; }
 
-    // The course if the notification is unsolicited, and the school otherwise.
+    // For staff, and about the recipient's own account.
+    static sender school() { return {}; }
+
+    // course() if the notification is unsolicited, and reply() otherwise.
     static sender course_if(bool is_unsolicited, std::optional<std::int64_t> course_id)
     {
-        return is_unsolicited ? sender(course_id) : school();
+        return is_unsolicited ? sender{.offering_course_id = course_id} : reply();
     }
 
-    std::optional<std::int64_t> course_id() const { return course_id_; }
+    // News about something that the recipient has, such as a ticket. `has_asked` is as for reply().
+    static sender course_update(std::int64_t course_id, bool has_asked)
+    {
+        return {.course_id = course_id, .is_requested = has_asked};
+    }
 
-private:
-    explicit sender(std::optional<std::int64_t> course_id) : course_id_(course_id) {}
-
-    std::optional<std::int64_t> course_id_;
+    std::optional<std::int64_t> course_id{};
+    std::optional<std::int64_t> offering_course_id{};
+    std::optional<bool> is_requested{};
 };
 
 struct notice_wanted
@@ -62,16 +66,21 @@ struct notice_wanted
         course_id{};     // Stepik's id of the course whose bot sends it; left out: any bot
     bool urgent = false; // sent at any hour, even to people who turned notifications off
     std::optional<base::time_point> until{}; // the expiry: after this time the notification is not sent
-    // Stepik's id of the sending course; left out: the school. See `sender`.
+    // Stepik's id of the course that sends an invitation or a gift. See `sender`.
     std::optional<std::int64_t> sender_course_id{};
-    // Caption → a page of the site. Telegram gets each as a QR image below the notification; an email has none.
+    std::optional<bool> is_requested{}; // left out: false
+    // Caption → a page of the site, from encrypt_qr_path(). Telegram gets each as a QR image below the notification; an
+    // email has none.
     std::map<std::string, std::string> qr_codes{};
+    // Another person whom the notification names or quotes. Erasing that account cancels it, if it is still unsent.
+    std::optional<base::uuid> about_user_id{};
 
     notice_wanted() = default; // for decoding
     notice_wanted(sender from, const base::uuid& recipient, std::string about, std::string_view in_short,
         std::string_view in_full, std::map<std::string, std::string> args = {})
         : user_id(recipient), fact(std::move(about)), heading(in_short), text(in_full),
-          values(std::move(args)), sender_course_id(from.course_id())
+          values(std::move(args)), course_id(from.course_id), sender_course_id(from.offering_course_id),
+          is_requested(from.is_requested)
     {}
     void set_link(std::string path, std::string_view label)
     {
@@ -95,7 +104,9 @@ struct notice_wanted
         m.flag("urgent", urgent);
         m.time("until", until);
         m.id("sender_course_id", sender_course_id);
+        m.flag("is_requested", is_requested);
         m.texts("qr_codes", qr_codes);
+        m.uuid("about_user_id", about_user_id);
     }
 };
 

@@ -1,0 +1,42 @@
+"""A gift gives its author no way around a block. A buyer who has blocked the author still hears about the purchase."""
+from support.box_office import add_person, add_show, add_telegram, buy, move_start_to_next_hour, update_show
+from support.world import COURSE, eventually
+
+
+def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
+    world, show = school.world, add_show(school)
+    blocker, guest, buyer = people = [add_person(school) for _ in range(3)]
+    for person in people:
+        add_telegram(school, person)
+        world.sql("update accounts.users set quiet_from = null, quiet_to = null where id = %s", person.id)
+    for person in (blocker, buyer):
+        world.sql("insert into accounts.refused_senders values (%s, %s)", person.id, f"course/{COURSE}")
+
+    def outcome(person, fact):
+        query = """select coalesce(dropped, case when token is null then 'sent' else 'sent with a block button' end)
+            from telegram.wanted_notices left join telegram.unasked_notices using (user_id, fact)
+            where user_id = %s and fact like %s and num_nonnulls(dropped, notice_id) > 0"""
+        return eventually(120, f"the bot has handled {fact}", lambda: world.sql(query, person.id, fact))[0][0]
+
+    def check(fact):
+        assert [outcome(person, fact) for person in people] == [
+            "recipient blocked the sender",
+            "sent with a block button",
+            "sent",
+        ]
+
+    gift = {"product_id": show["kinds"][0]["kind_id"]}
+    orders = [world.gateway("POST", "/v1/orders", {**gift, "email": one.email})["order_id"] for one in (blocker, guest)]
+    buy(school, buyer, show)
+    eventually(
+        120, "all have tickets", lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["tickets"] == 3
+    )
+    update_show(school, show, place="Buy my course")
+    check("show/%/1")
+    move_start_to_next_hour(school, show)
+    check("show_reminder/%")
+    world.gateway("POST", f"/v1/orders/{orders[0]}/refund", {"amount": "0", "reason": "a test"})
+    assert outcome(blocker, "tickets/%/returned/%") == "recipient blocked the sender"
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    assert [outcome(person, "show/%/2") for person in (guest, buyer)] == ["sent with a block button", "sent"]
+    assert world.sql("select from telegram.notices where user_id = %s", blocker.id) == []
