@@ -624,7 +624,7 @@ paths:
                 audience: {type: string, enum: [tickets, course], default: tickets, description: An event for the course's students has no ticket types.}
                 state: {type: string, enum: [draft, announced], default: draft}
                 version: {type: integer, minimum: 0, description: The version the caller last read; 0 for a new event. Omit to skip the check.}
-                poster: {type: string, nullable: true, description: A JPEG or PNG in Base64. Null removes the poster; omit it to keep the current one.}
+                poster: {type: string, nullable: true, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64. Null removes the poster; omit it to keep the current one."}
                 kinds:
                   type: array
                   maxItems: 8
@@ -800,7 +800,7 @@ paths:
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/CourseNotFound'}
-        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '409': {$ref: '#/components/responses/ShowConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/seasons:
@@ -854,7 +854,7 @@ paths:
 components:
   responses:
     ShowConflict:
-      description: The event's state does not allow this, or a limit is reached.
+      description: The event's state does not allow this, a limit is reached, or the ID is in use.
       content:
         application/json:
           schema:
@@ -938,7 +938,7 @@ components:
         is_live: {type: boolean}
         recording_days: {type: integer}
         place: {type: string}
-        join_url: {type: string, description: Empty unless the caller is an attendee.}
+        join_url: {type: string, description: Empty unless the caller is an attendee or may edit the event.}
         places: {type: integer, nullable: true}
         audience: {type: string, enum: [tickets, course]}
         state: {type: string, enum: [draft, announced, cancelled]}

@@ -174,7 +174,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/BroadcastWish'}
-            example: {course_id: 247644, audience: everybody, subject: Live tomorrow, text: 'Hello, {name}! We meet at ten.'}
+            example: {course_id: 247644, audience: everybody, subject: Live tomorrow, text: 'Hello, {{name}}! We meet at ten.'}
       responses:
         '202':
           description: The broadcast is being sent.
@@ -186,7 +186,7 @@ paths:
                 course_ids: [247644]
                 audience: everybody
                 subject: Live tomorrow
-                text: 'Hello, {name}! We meet at ten.'
+                text: 'Hello, {{name}}! We meet at ten.'
                 is_offer: false
                 is_automatic: false
                 state: sending
@@ -211,7 +211,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/BroadcastWish'}
-            example: {course_id: 247644, audience: everybody, subject: Live tomorrow, text: 'Hello, {name}! We meet at ten.'}
+            example: {course_id: 247644, audience: everybody, subject: Live tomorrow, text: 'Hello, {{name}}! We meet at ten.'}
       responses:
         '200':
           description: The recipient counts and a preview for one recipient.
@@ -270,7 +270,7 @@ paths:
                 course_ids: [247644]
                 audience: everybody
                 subject: Live tomorrow
-                text: 'Hello, {name}! We meet at ten.'
+                text: 'Hello, {{name}}! We meet at ten.'
                 is_offer: false
                 is_automatic: false
                 state: sending
@@ -309,7 +309,7 @@ paths:
                 course_ids: [247644]
                 audience: everybody
                 subject: Live tomorrow
-                text: 'Hello, {name}! We meet at ten.'
+                text: 'Hello, {{name}}! We meet at ten.'
                 is_offer: false
                 is_automatic: false
                 state: stopping
@@ -511,13 +511,13 @@ components:
         is_goods: {type: boolean, description: The channel can be sold now. Products of this channel alone pause while it is false.}
         with_course: {type: boolean, description: Students in the course have access.}
         show_ids: {type: array, items: {type: string, format: uuid}, description: Attendees of these events have access.}
-        buyers: {type: integer, description: Buyers whose access has not expired.}
+        buyers: {type: integer, description: Buyers and ticket holders whose access has not expired.}
     LetterText:
       type: string
       minLength: 1
       maxLength: 3000
       description: >-
-        Plain text. `{name}`, `{lesson}` and `{course}` are filled in for each recipient. If omitted for stuck, away and
+        Markdown. `{{name}}`, `{{lesson}}` and `{{course}}` are filled in for each recipient. If omitted for stuck, away and
         finishing, the default template is sent in each recipient's language.
     IsOffer: {type: boolean, default: false, description: A marketing message. It is emailed only to people who opted in.}
     Occasion: {type: string, enum: [stuck, away, finishing], description: 'Stuck for a week, inactive for two weeks, or one lesson left.'}

@@ -10,6 +10,7 @@
 #include "coursegate/base/enum_names.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/item_ids.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -309,6 +310,7 @@ std::vector<product> list_products_on_sale(db::transaction& tx, std::int64_t cou
 
 void save_product(db::transaction& tx, const site::actor& by, const product& params)
 {
+    site::lock_item_id(tx, params.product_id);
     tx.exec(lock_product, params.product_id);
     const auto before = find_product(tx, params.product_id);
     if (before && before->seller_id != params.seller_id)
@@ -316,8 +318,10 @@ void save_product(db::transaction& tx, const site::actor& by, const product& par
     if (!tx.exec(select_is_listed, params.product_id).empty())
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This product is managed by its event or season pass. Edit it there.", "product_id");
-    if (!before)
+    if (!before) {
+        site::claim_item_id(tx, params.product_id, "product_id");
         check_product_quota(tx, params.seller_id);
+    }
     auto p = validate_product(tx, params);
     tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.about, to_string(p.term),
         p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);

@@ -3,6 +3,7 @@
 #include "domain/input_checks.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/site/free_access.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -16,6 +17,10 @@ using texts::say;
 
 constexpr db::statement lock_discounts{
     "billing.lock_discounts", "select from billing.sellers where seller_id = $1 for no key update"};
+
+constexpr db::statement select_unsold_units{"billing.select_unsold_units", R"(
+    select from billing.v_goods_terms where item_id = $1 and not is_once
+      and not exists (select from billing.product_contents where item_id = $1))"};
 
 site::request_error missing_permission_error(right needed)
 {
@@ -44,11 +49,46 @@ bool is_large_discount(const promo_code& c, const std::vector<product>& products
     });
 }
 
+bool makes_almost_free(const promo_code& c, const product& p, const money& price)
+{
+    return discounts_over_half(c, p, price) && site::is_nominal_price(discounted_price(price, c));
+}
+
+void authorize_giveaway(const site::visitor& who, const product& p, const std::string& field)
+{
+    for (const auto& c : p.contents)
+        site::require_free_access(who, c.course_id, field);
+}
+
+void authorize_free_code(
+    db::transaction& tx, const site::visitor& who, const seller& shop, const promo_code& c)
+{
+    if (!c.is_on || has_shop_permission(who, shop, right::free_access))
+        return;
+    if (c.percent == 100) // it also applies to later products
+        for (const auto& course : shop.courses)
+            site::require_free_access(who, course.course_id, "percent");
+    tx.exec(lock_discounts, c.seller_id);
+    for (const auto& p : list_seller_products(tx, c.seller_id))
+        if (std::ranges::any_of(p.prices, [&](const money& m) { return makes_almost_free(c, p, m); }))
+            authorize_giveaway(who, p, c.less ? "less.amount" : "percent");
+}
+
+// Staff may hand out units that no product sells, such as exam attempts. So a member could take the item out of its
+// last product, hand it out, and put it back.
+void authorize_removed_items(db::transaction& tx, const site::visitor& who, const product& before)
+{
+    for (const auto& c : before.contents)
+        if (!c.item_id.is_nil() && !tx.exec(select_unsold_units, c.item_id).empty())
+            site::require_free_access(who, c.course_id, "contents");
+}
+
 // Whether buyers may get more for the same money than before.
 bool expands_access(const product& now, const product& before)
 {
     const auto was_in = [&](const content& c) { return std::ranges::count(before.contents, c) > 0; };
     return !std::ranges::all_of(now.contents, was_in) ||
+           (requires_passed_lessons(before.opens) && !requires_passed_lessons(now.opens)) ||
            std::tie(now.term, now.days, now.until) != std::tie(before.term, before.days, before.until);
 }
 
@@ -132,7 +172,8 @@ void hide_large_discount_code(const site::visitor& who, const seller& shop, orde
 void authorize_and_save_code(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const promo_code& c)
 {
-    if (!has_shop_permission(who, load_authorized_shop(tx, who, c.seller_id), right::large_codes)) {
+    const auto shop = load_authorized_shop(tx, who, c.seller_id);
+    if (!has_shop_permission(who, shop, right::large_codes)) {
         tx.exec(lock_discounts, c.seller_id);
         const auto products = list_seller_products(tx, c.seller_id);
         const auto was_large = [&](const promo_code& old) {
@@ -143,7 +184,8 @@ void authorize_and_save_code(
             throw validation_error(c.less ? "less.amount" : "percent",
                 say("You can offer discounts of up to 50%. The shop owner can raise this limit."));
     }
-    save_promo_code(tx, by, c);
+    save_promo_code(tx, by, c); // validates the code first
+    authorize_free_code(tx, who, shop, c);
 }
 
 void authorize_and_save_product(
@@ -158,8 +200,10 @@ void authorize_and_save_product(
     const auto now = find_product(tx, p.product_id).value(); // with contents and term as they are stored
     const bool is_more = !before || expands_access(now, *before);
     const bool is_back = before && before->state != "on_sale" && now.state == "on_sale";
-    const auto codes = has_shop_permission(who, shop, right::large_codes) ? std::vector<promo_code>()
-                                                                          : list_promo_codes(tx, p.seller_id);
+    if (before)
+        authorize_removed_items(tx, who, *before);
+    const bool may_discount = has_shop_permission(who, shop, right::large_codes);
+    const auto codes = list_promo_codes(tx, p.seller_id);
     for (const auto& price : now.prices) {
         const bool is_cheaper = is_more || is_price_lowered(price, *before);
         if ((is_cheaper || is_back || increases_capacity(now, *before)) && site::is_nominal_price(price) &&
@@ -171,10 +215,13 @@ void authorize_and_save_product(
             return c.is_on && (!c.until || *c.until > base::now()) && discounts_over_half(c, now, price) &&
                    (c.less ? is_cheaper : c.product_id && is_more);
         };
-        if (std::ranges::any_of(codes, gives_away))
+        if (!may_discount && std::ranges::any_of(codes, gives_away))
             throw validation_error("prices",
                 say("An existing promo code would reduce this price by more than 50%. Ask the shop owner for "
                     "permission."));
+        for (const auto& c : codes)
+            if (gives_away(c) && makes_almost_free(c, now, price))
+                authorize_giveaway(who, now, "prices");
     }
 }
 

@@ -4,6 +4,8 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/free_access.hpp"
+#include "coursegate/site/item_ids.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -35,10 +37,10 @@ constexpr db::statement count_packages{
 constexpr db::statement select_bought{"fulfilment.is_bought",
     "select from billing.v_bought_goods where item_id = $1 and (until is null or until > now()) limit 1"};
 
-// The caller chooses a package's id, and billing knows goods by their id alone.
-constexpr db::statement select_other_goods{"fulfilment.other_goods", R"(
-    select from billing.v_goods where item_id = $1 and slice <> 'fulfilment'
-    union all select from billing.v_goods_terms where item_id = $1 and slice <> 'fulfilment')"};
+constexpr db::statement select_free_package{"fulfilment.select_free_package", R"(
+    select from billing.v_item_offers join billing.v_offers using (product_id) where item_id = $1 and amount = 0
+    union all select from billing.v_goods_sales join billing.v_bought_goods using (order_id, item_id)
+    where item_id = $1 and (total = 0 or is_given) and coalesce(until > now(), true) limit 1)"};
 
 constexpr db::statement upsert_package{"fulfilment.save_package", R"(
     insert into fulfilment.packages (package_id, course_id, title, about, category, units_a_day, features, ranges, address_kinds,
@@ -128,29 +130,31 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
     return found.empty() ? std::nullopt : std::optional(read_package(found[0]));
 }
 
-package save_package(
-    db::transaction& tx, const site::actor& by, const site::staff_rights& may, package wanted)
+package save_package(db::transaction& tx, const site::actor& by, const site::visitor& who, package wanted)
 {
+    const auto may = site::rights_of(who);
     auto p = validate_input(std::move(wanted));
     site::require_can_edit(may, p.course_id, "course_id");
     if (tx.exec(select_course, p.course_id).empty())
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(p.course_id) + " is not connected.", "course_id");
+    site::lock_item_id(tx, p.package_id);
     const auto found = tx.exec(lock_package, p.package_id);
     nlohmann::json before;
     if (!found.empty()) {
         const auto old = read_package(found[0]);
         site::require_can_edit(may, old.course_id, "course_id");
         require_sold_quota_kept(tx, old, p);
+        if (p.units_a_day > old.units_a_day && !tx.exec(select_free_package, p.package_id).empty())
+            site::require_free_access(who, p.course_id, "units_a_day");
         before = package_audit_json(old);
     }
-    else if (!tx.exec(select_other_goods, p.package_id).empty())
-        throw site::request_error(site::error_kind::conflict, site::slug::duplicate,
-            "This ID is already in use. Generate a new one.", "package_id");
     else if (db::get<std::int64_t>(tx.exec(count_packages, p.course_id)[0], "packages") >= max_packages)
         throw site::limit_reached("course_id",
             {std::string(texts::say("A course can have up to {most} packages. Edit one you no longer sell.")),
                 {{"most", std::to_string(max_packages)}}});
+    if (found.empty())
+        site::claim_item_id(tx, p.package_id, "package_id");
     const auto after = package_audit_json(p);
     if (before == after)
         return p;

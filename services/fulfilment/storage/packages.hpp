@@ -6,6 +6,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 #include "coursegate/site/staff_rights.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <boost/describe/class.hpp>
 
@@ -28,6 +29,6 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
 // Creates or updates the package; idempotent. Throws `request_error` for: the errors of validate_input(); a course that the
 // staff member may not change or that is not connected; a change of course; fewer units a day than a buyer has bought
 // ("units_a_day").
-package save_package(db::transaction& tx, const site::actor& by, const site::staff_rights& may, package p);
+package save_package(db::transaction& tx, const site::actor& by, const site::visitor& who, package p);
 
 } // namespace coursegate::fulfilment

@@ -13,6 +13,13 @@
 
 namespace coursegate::fulfilment::tests {
 
+inline site::visitor test_admin()
+{
+    site::visitor out;
+    out.roles = {"admin"};
+    return out;
+}
+
 inline site::actor test_actor()
 {
     site::actor out;
@@ -45,7 +52,7 @@ public:
         reviews.most_tries = max_attempts;
         reviews.retry_delay = std::chrono::seconds(0);
         reviews.lease = std::chrono::minutes(10);
-        transact([&](db::transaction& tx) { save_package(tx, test_actor(), site::all_rights(), reviews); });
+        transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), reviews); });
         wanda.worker_id = base::new_uuid();
         wanda.name = "Wanda";
         willi.worker_id = base::new_uuid();

@@ -107,7 +107,7 @@ TEST_CASE("a failed task is retried after a delay")
 {
     homework_fixture w;
     w.reviews.retry_delay = std::chrono::minutes(5);
-    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), site::all_rights(), w.reviews); });
+    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), w.reviews); });
     w.add_tasks(1);
     w.send_report(w.wanda, w.lease_tasks_as(w.wanda).at(0), report_kind::failed, "busy");
     CHECK(w.lease_tasks_as(w.wanda).empty());

@@ -24,8 +24,9 @@ public:
     pages_fixture()
     {
         reviews.address_kinds = {link_type::github};
-        transact(
-            [&](db::transaction& tx) { save_package(tx, tests::test_actor(), site::all_rights(), reviews); });
+        transact([&](db::transaction& tx) {
+            save_package(tx, tests::test_actor(), tests::test_admin(), reviews);
+        });
         const auto bought_by = add_buyer();
         sell_package(bought_by);
         anna.user_id = bought_by.user_id;
@@ -107,7 +108,7 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
         {{"token", token}, {"word", "done"}, {"said", "It is.\r\nhttps://example.org/why"}}));
 
     CHECK_THAT(o.get_page(o.anna, sent),
-        Contains(">Done</h1>") && Contains("<p>It is.</p>") && Contains("href=\"https://example.org/why\""));
+        Contains(">Done</h1>") && Contains(">It is.</p>") && Contains("href=\"https://example.org/why\""));
     CHECK_THAT(o.get_page(o.anna, "/work"), Contains("Submissions left today: 1") && Contains("It is."));
     o.redirect_target(o.submit_link("github.com/anna/tables"));
     CHECK_THAT(o.get_page(o.anna, "/work"),

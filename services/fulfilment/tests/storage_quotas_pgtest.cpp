@@ -83,13 +83,18 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
     CHECK_THAT(w.submission_error(anna, w.make_upload(), {1, 9, 9, 9}), Catch::Contains("your file storage"));
     CHECK_THAT(w.submission_error(boris, w.make_upload(), {1, 1, 9, 9}), Catch::Contains("This package"));
     CHECK_THAT(w.submission_error(boris, w.make_upload(), {1, 9, 9, 1}), Catch::Contains("The site"));
+    const auto alias = w.add_buyer_with_package();
+    w.sql("update accounts.users set email = 'anna+' || id || '@example.org' where id in ('" +
+          w.uuid_text(anna.user_id) + "', '" + w.uuid_text(alias.user_id) + "')");
+    CHECK_THAT(
+        w.submission_error(alias, w.make_upload(), {1, 9, 9, 9}), Catch::Contains("your file storage"));
 
     // The same author's package in another course.
     w.sql("insert into accounts.user_roles (user_id, role, course_id) select '" + w.uuid_text(anna.user_id) +
           "', 'author', unnest('{5,6}'::int[])");
     w.reviews.package_id = base::new_uuid();
     w.reviews.course_id = 6;
-    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), site::all_rights(), w.reviews); });
+    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), w.reviews); });
     w.sell_package(boris);
     const auto text_only = w.make_submission();
     REQUIRE(w.submission_error(boris, text_only, {1, 1, 1, 1}) == "");

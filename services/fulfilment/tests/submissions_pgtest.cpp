@@ -104,7 +104,7 @@ TEST_CASE("a package that was sold keeps its units a day, and stays with its cou
     homework_fixture w;
     w.sell_package(w.add_buyer());
     const auto save = [&](const package& p) {
-        w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), site::all_rights(), p); });
+        w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), p); });
     };
     auto p = w.reviews;
     p.units_a_day = 1;

@@ -187,7 +187,7 @@ void check_random_statistics(unsigned count)
     auto other = w.reviews;
     other.package_id = base::new_uuid();
     other.course_id = 6;
-    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), site::all_rights(), other); });
+    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), other); });
     site::staff_rights clara;
     clara.own = {5};
     for (unsigned seed = 1; seed <= count; ++seed) {

@@ -3,6 +3,7 @@
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/free_access.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -95,6 +96,9 @@ constexpr db::statement select_channel_shows{"telegram.shows_for_channel", R"(
 
 constexpr db::statement select_channel_products{"telegram.is_channel_on_sale",
     "select from catalog.v_item_offers where item_id = $1 and state = 'on_sale'"};
+
+constexpr db::statement select_admitted_member{"telegram.select_admitted_member",
+    "select from channel_members where channel_id = $1 and is_managed and status = 'inside' limit 1"};
 
 constexpr db::statement select_proved_telegram{"telegram.has_proved_telegram",
     "select from accounts.v_students where user_id = $1 and telegram_id is not null"};
@@ -221,8 +225,8 @@ base::uuid connect_channel_to_course(
     return id;
 }
 
-void set_channel_access(db::transaction& tx, const site::actor& by, const channel_view& c, bool with_course,
-    const std::vector<base::uuid>& show_ids)
+void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
+    const channel_view& c, bool with_course, const std::vector<base::uuid>& show_ids)
 {
     const auto course_id = require_channel_course(c);
     const auto shows = shows_for_channel(tx, c);
@@ -237,18 +241,24 @@ void set_channel_access(db::transaction& tx, const site::actor& by, const channe
     if (gives_more && c.username)
         throw site::validation_error(with_course ? "with_course" : "show_ids",
             texts::say("Anyone can join a public channel, so access cannot be sold or granted."));
+    // This holds for an unsold channel, too: a member could take it off sale for a moment.
+    if (gives_more)
+        site::require_free_access(who, course_id, with_course && !c.with_course ? "with_course" : "show_ids");
     tx.exec(update_channel_access, c.channel_id, with_course, show_ids);
     audit_channel(tx, by, "channel.give", course_id, c.channel_id,
         {{"with_course", c.with_course}, {"show_ids", c.show_ids}},
         {{"with_course", with_course}, {"show_ids", site::json_of(show_ids)}});
 }
 
-void disconnect_channel(db::transaction& tx, const site::actor& by, const channel_view& c)
+void disconnect_channel(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c)
 {
     const auto course_id = require_channel_course(c);
     if (c.buyers > 0 && c.bot_is == "administrator")
         throw site::validation_error(
             "channel_id", texts::say("This channel has paying members and cannot be disconnected."));
+    if (!tx.exec(select_admitted_member, c.channel_id).empty()) // nobody would ever remove them
+        site::require_free_access(who, course_id, "channel_id");
     tx.exec(renew_channel_row, c.channel_id);
     audit_channel(tx, by, "channel.disconnect", course_id, c.channel_id, {{"title", c.title}}, nullptr);
 }

@@ -94,10 +94,11 @@ channel_view lock_editable_channel(
 base::uuid connect_channel_to_course(
     db::transaction& tx, const site::actor& by, const channel_view& c, std::int64_t course_id);
 // Replaces who gets the channel without buying it.
-void set_channel_access(db::transaction& tx, const site::actor& by, const channel_view& c, bool with_course,
-    const std::vector<base::uuid>& show_ids);
+void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
+    const channel_view& c, bool with_course, const std::vector<base::uuid>& show_ids);
 // Disconnects the channel from its course. No member is removed.
-void disconnect_channel(db::transaction& tx, const site::actor& by, const channel_view& c);
+void disconnect_channel(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c);
 
 struct channel_show
 {

@@ -19,3 +19,10 @@ def school():
 def clean_up(school):
     yield
     school.world.control("DELETE", "/faults")  # the sandbox also lists used-up faults, which the next test would count
+
+
+@pytest.fixture(scope="package")
+def all_goods(school):
+    """Also starts the daemons of certificates and homework."""
+    for daemon in ("rewards", "fulfilment"):
+        school.world.start(daemon, APP_URL=school.world.gateway_url)

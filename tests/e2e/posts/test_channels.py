@@ -6,6 +6,7 @@ import pytest
 
 from support import channels as tg
 from support.box_office import add_person, add_show, buy, pay
+from support.goods import add_product
 from support.private_channel import sell_channel
 from support.rejected_requests import expect_rejection
 from support.world import COURSE, eventually
@@ -226,6 +227,14 @@ def test_channel_comes_with_the_course(school, author, channel):
     assert access_reasons(world, channel, student["id"]) == set()
 
 
+def test_single_lesson_gives_no_channel(school, channel):
+    world, person = school.world, add_person(school)
+    world.gateway("PATCH", f"/v1/channels/{channel}", {"with_course": True})
+    for part, reasons in (({"lesson_id": school.lessons[0]}, set()), ({}, {"course"})):
+        world.gateway("POST", "/v1/orders", {"product_id": add_product(world, **part), "email": person.email})
+        assert access_reasons(world, channel, person.id) == reasons
+
+
 def test_channel_comes_with_a_ticket(school, author, rival, channel):
     world = school.world
     show = add_show(school, kinds=(("Entry", "0", None),), is_online=True, place="")
@@ -247,6 +256,8 @@ def test_channel_comes_with_a_ticket(school, author, rival, channel):
     returns.send(f"/tickets/{ticket}/give-back", f"/tickets/{ticket}/give-back")
     eventually(120, "the returned ticket gives no channel", lambda: not access_reasons(world, channel, returns.id))
     assert access_reasons(world, channel, stays.id) == {"show"}
+    assert world.gateway("GET", f"/v1/channels/{channel}")["buyers"] == 1
+    assert world.gateway("DELETE", f"/v1/channels/{channel}", expect=(400,))["field"] == "channel_id"
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": True})
     assert access_reasons(world, channel, stays.id) == set()
 

@@ -208,7 +208,7 @@ def test_season_ticket_admits_until_it_is_refunded(school):
     for field, value in (("currency", "XTR"), ("term", "year"), ("amount", "0")):
         assert world.gateway("PUT", url, {**same, "amount": "1500", field: value}, expect=(400,))["field"] == field
     assert (
-        world.gateway("PUT", f"/v1/seasons/{hall['kinds'][0]['kind_id']}", same, expect=(400,))["field"] == "season_id"
+        world.gateway("PUT", f"/v1/seasons/{hall['kinds'][0]['kind_id']}", same, expect=(409,))["field"] == "season_id"
     )
     eventually(120, "the season is offered", lambda: path in holder.get("/events"))
     assert path in holder.get(hall["path"]) and path not in holder.get(later["path"])

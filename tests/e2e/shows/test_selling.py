@@ -195,7 +195,7 @@ def test_api_refuses_a_taken_id_and_an_unknown_version(school, free):
         "place": "x",
         "kinds": [{"title": "x", "currency": "RUB", "amount": "1"}],
     }
-    assert world.gateway("PUT", f"/v1/shows/{free['kinds'][0]['kind_id']}", taken, expect=(400,))["field"] == "show_id"
+    assert world.gateway("PUT", f"/v1/shows/{free['kinds'][0]['kind_id']}", taken, expect=(409,))["field"] == "show_id"
     world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", {**taken, "version": 3}, expect=(412,))
 
 

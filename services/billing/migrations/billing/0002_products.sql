@@ -152,7 +152,7 @@ language sql stable as $$
     from billing.product_contents c left join billing.v_goods_terms t using (item_id) where c.product_id = of_product $$;
 
 -- `most`: how many items the buyer may order now; 0: none. `had`: the items that count against the buyer's limit.
--- `is_free_place`: the product is free and its seats are limited, so an account gets one. Always one row. In plpgsql,
+-- `is_free_place`: the product is free and its seats are limited, so a mailbox gets one. Always one row. In plpgsql,
 -- so that an order of lessons plans little of this. available_seats() is in 0005_stock.sql.
 create function quantity_limit(of_product uuid, buyer uuid, out most int, out had int, out is_free_place boolean)
 language plpgsql stable as $$
@@ -177,15 +177,13 @@ begin
     end if;
     if per_person is not null then
         -- A new order replaces the buyer's unpaid one, unless a part of its money has come.
-        select coalesce(sum(o.quantity - o.returned), 0) into had from billing.orders o
-        where o.user_id = buyer and o.product_id = of_product and (o.state = 'paid' and coalesce(o.ends_at > now(), true)
-            or o.state = 'open' and exists (select from billing.ledger l where l.order_id = o.order_id));
+        select coalesce(sum(o.quantity - o.returned), 0) into had from billing.orders_of_person(buyer) o
+        where o.product_id = of_product and (o.user_id = buyer or not o.has_left_place) -- erasure frees a seat in a course
+            and (o.state = 'paid' and coalesce(o.ends_at > now(), true)
+            or o.state = 'open' and (o.user_id <> buyer or exists (select from billing.ledger l where l.order_id = o.order_id)));
         most := greatest(0, least(most, per_person - had));
     end if;
 end $$;
-
--- For a slice whose callers choose the ids of listings.
-create view v_product_ids as select product_id from products;
 
 -- Always one row.
 create function product_pricing(of_product uuid) returns table (has_open_amount boolean) language sql stable as $$

@@ -182,9 +182,14 @@ create view v_course_sales_by_source as
     cross join lateral (select distinct course_id from product_contents where product_id = o.product_id) x
     where o.seller_id = placeholder_seller_id();
 
--- A slice whose callers choose the ids of items rejects those that another slice uses.
+-- The IDs that no new item may take. A product or an order can outlive its item.
 create view v_item_ids as
-    select item_id, slice as owner from v_goods union all select item_id, slice from v_goods_terms;
+    select item_id, slice as owner from v_goods
+    union all select item_id, slice from v_goods_terms
+    union all select stock_id, null from v_goods_stocks
+    union all select product_id, null from products
+    union all select item_id, null from product_contents where item_id is not null
+    union all select item_id, null from order_goods;
 
 -- The bot's menu shows a slice's pages to the people who have bought its goods.
 create view v_goods_holders as select b.user_id, g.slice as provider from v_bought_goods b join v_goods g using (item_id);

@@ -1,6 +1,19 @@
 -- An author publishes a show, and sells ticket types for it through billing (libs/slices/README.md describes the views
 -- that billing reads).
 
+-- The midnights at the venue at which a show's second and later days begin. A night that ends by 08:00 belongs to its
+-- evening. A zone that this server does not know counts as UTC.
+create function later_day_starts(starts_at timestamptz, ends_at timestamptz, zone text) returns timestamptz[]
+language plpgsql immutable as $$
+begin
+    return array(select midnight at time zone zone
+        from generate_series(date_trunc('day', starts_at at time zone zone) + interval '1 day', ends_at at time zone zone,
+            interval '1 day') midnight
+        where midnight + interval '8 hours' < ends_at at time zone zone order by 1);
+exception when invalid_parameter_value then
+    return tickets.later_day_starts(starts_at, ends_at, 'UTC');
+end $$;
+
 create table shows (
     show_id uuid primary key,
     number integer generated always as identity unique, -- encoded in the QR code
@@ -25,11 +38,23 @@ create table shows (
     timed_at timestamptz not null default now(), -- published, or last moved
     is_live boolean not null default false, -- streamed here; a show that is not online then has a venue, too
     recording_days integer not null default 7 check (recording_days between 0 and 3650), -- 0: no recording
+    -- A ticket admits once a day. width_bucket(moment, day_starts) is the day of a moment, from 0.
+    day_starts timestamptz[] not null generated always as (later_day_starts(starts_at, ends_at, time_zone)) stored,
+    postponed_at timestamptz not null default '-infinity', -- check-ins and watching before it use up no ticket
     check (starts_at < ends_at)
 );
 create index shows_by_course on shows (course_id, starts_at);
 create index shows_to_come on shows (ends_at) where state = 'announced';
 create index shows_announced_by_start on shows (starts_at) where state = 'announced';
+
+-- A shorter delay is still the same occasion.
+create function record_show_postponed() returns trigger language plpgsql as $$
+begin
+    new.postponed_at := least(now(), new.starts_at);
+    return new;
+end $$;
+create trigger record_postponed before update of starts_at on shows for each row
+    when (new.starts_at >= old.starts_at + interval '12 hours') execute function record_show_postponed();
 
 create table posters (
     show_id uuid primary key references shows on delete cascade,
@@ -93,12 +118,16 @@ create view sold_kinds as
         k.is_on and s.state = 'announced' and (not k.is_pass or exists (select from show_sizes z
             where z.show_id = s.show_id and z.needs_pass and (z.costs_money or s.audience = 'course')))
             and not (s.is_live and is_ticket_type_expired(s, k)) as is_on_sale,
-        k.is_pass, s.state = 'cancelled' as is_cancelled
+        k.is_pass, s.state = 'cancelled' as is_cancelled, s.time_zone
     from kinds k join shows s using (show_id) where s.state <> 'draft';
 
 create view v_goods as
     select kind_id as item_id, course_id, title, '/tickets' as path from sold_kinds
     union all select kind_id, course_id, title, '/events' from kinds where season is not null;
+
+-- Billing does not know drafts. A show's ID becomes that of a stock as soon as its seats are limited.
+create view v_item_ids as
+    select show_id as item_id, null::text as owner from shows union all select kind_id, null from kinds;
 
 create view v_goods_actions as select kind_id as item_id, 'My tickets' as action_label from sold_kinds;
 
@@ -123,11 +152,11 @@ create view v_listings as
         ends_at as sells_until, case when not is_cancelled then starts_at end as happens_at, not is_online as is_in_person,
         case when amount = 0 then 1 else 10 end as most_per_order, case when amount = 0 then 1 end as most_per_person,
         '/events/' || show_id as path, page_title, is_pass as is_restricted,
-        '/admin/events/' || show_id || '/edit' as staff_path
+        '/admin/events/' || show_id || '/edit' as staff_path, time_zone
     from sold_kinds
     union all -- a season pass may admit to a venue, so Stars don't buy it
     select kind_id, course_id, title, about, currency, amount, season, is_on, null, null, true, 1, null, '/events', null,
-        false, '/admin/events/seasons'
+        false, '/admin/events/seasons', null
     from kinds where season is not null;
 
 -- `show_changed` signals that a row has changed. Drafts and the link of an online show are excluded.

@@ -7,6 +7,7 @@
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/course_titles.hpp"
+#include "coursegate/site/item_ids.hpp"
 #include "coursegate/site/json_of.hpp"
 
 #include <nlohmann/json.hpp>
@@ -27,10 +28,8 @@ constexpr db::statement select_seasons{"tickets.seasons_of", R"(
 constexpr db::statement lock_seasons_of_course{"tickets.lock_seasons_of_course",
     "select pg_advisory_xact_lock(hashtextextended('tickets.seasons/' || $1::bigint, 0))"};
 
-constexpr db::statement select_season_quota{"tickets.select_season_quota", R"(
-    select (select count(*) from tickets.kinds where course_id = $1 and season is not null) as seasons,
-        exists (select from tickets.kinds where kind_id = $2) or exists (select from billing.v_goods where item_id = $2)
-            or exists (select from billing.v_product_ids where product_id = $2) as is_id_taken)"};
+constexpr db::statement select_season_quota{"tickets.select_season_quota",
+    "select count(*) as seasons from tickets.kinds where course_id = $1 and season is not null"};
 
 constexpr db::statement select_courses_of_seller{"tickets.courses_of_same_seller", R"(
     select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
@@ -70,9 +69,8 @@ std::optional<season_pass> find_season_pass(db::transaction& tx, const base::uui
 
 void validate_new_season(db::transaction& tx, const season_pass& s)
 {
-    const auto quota = tx.exec(select_season_quota, s.course_id, s.season_id)[0];
-    if (s.season_id.is_nil() || db::get<bool>(quota, "is_id_taken"))
-        throw site::invalid("season_id", "This ID is already in use.");
+    site::claim_item_id(tx, s.season_id, "season_id");
+    const auto quota = tx.exec(select_season_quota, s.course_id)[0];
     if (db::get<std::int64_t>(quota, "seasons") >= max_seasons_per_course)
         throw season_limit_error();
 }
@@ -118,10 +116,8 @@ season_pass save_season_pass(
     if (!site::rights_of(who, site::right::free_access).can_edit(desired.course_id))
         reject_giveaway_season_price(before, desired);
     const auto about = describe_season_pass(desired, course.front().title, who.language);
-    if (tx.exec(upsert_season, desired.season_id, desired.course_id, desired.title, desired.term,
-              desired.covers, desired.currency, desired.amount, desired.is_on, about)
-            .affected_rows() == 0) // another course has taken the id meanwhile
-        throw site::invalid("season_id", "This ID is already in use.");
+    tx.exec(upsert_season, desired.season_id, desired.course_id, desired.title, desired.term, desired.covers,
+        desired.currency, desired.amount, desired.is_on, about);
     events::listings_changed e;
     e.course_id = desired.course_id;
     outbox::add(tx, "box-office", e, site::cause_of(by));

@@ -1,6 +1,7 @@
 #include "storage/shows/show_editing.hpp"
 
 #include "domain/shows/change_notification.hpp"
+#include "domain/shows/free_admission.hpp"
 #include "domain/shows/show_errors.hpp"
 #include "domain/shows/show_validation.hpp"
 #include "domain/shows/ticket_type_rules.hpp"
@@ -10,6 +11,8 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/free_access.hpp"
+#include "coursegate/site/item_ids.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
@@ -25,12 +28,9 @@ constexpr std::int64_t max_shows_per_course = 1000; // docs/reference/storage.md
 constexpr db::statement lock_shows_of_course{"tickets.lock_shows_of_course",
     "select pg_advisory_xact_lock(hashtextextended('tickets.shows/' || $1::bigint, 0))"};
 
-// A show's id is the id of its stock, so it must not be the id of another stock.
 constexpr db::statement select_show_quota{"tickets.select_show_quota", R"(
     select (select count(*) from tickets.shows where course_id = $1) as shows,
-        exists (select from catalog.v_course_heads where course_id = $1) as has_course,
-        exists (select from tickets.kinds where kind_id = $2)
-            or exists (select from billing.v_stocks where stock_id = $2) as is_id_taken)"};
+        exists (select from catalog.v_course_heads where course_id = $1) as has_course)"};
 
 constexpr db::statement upsert_show{"tickets.save_show", R"(
     insert into tickets.shows as s (show_id, course_id, title, about, starts_at, ends_at, time_zone, is_online, place,
@@ -62,6 +62,9 @@ constexpr db::statement select_taken_seats{"tickets.select_taken_seats", R"(
     from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
     where k.show_id = $1 and coalesce(k.kind_id = $2, k.admits_to <> 'stream') and o.state in ('open', 'paid'))"};
 
+constexpr db::statement select_included_channel{
+    "tickets.select_included_channel", "select from telegram.v_show_channels where show_id = $1"};
+
 constexpr db::statement select_same_poster{
     "tickets.same_poster", "select 1 from tickets.posters where show_id = $1 and jpeg = $2"};
 constexpr db::statement upsert_poster{"tickets.save_poster",
@@ -91,11 +94,10 @@ std::string show_audit_target(const show& s)
 
 void validate_new_show(db::transaction& tx, const show& s)
 {
-    const auto quota = tx.exec(select_show_quota, s.course_id, s.show_id);
+    const auto quota = tx.exec(select_show_quota, s.course_id);
     if (!db::get<bool>(quota[0], "has_course"))
         throw site::not_found("Course not found.", "course_id");
-    if (s.show_id.is_nil() || db::get<bool>(quota[0], "is_id_taken"))
-        throw site::invalid("show_id", "This ID is already in use.");
+    site::claim_item_id(tx, s.show_id, "show_id");
     if (db::get<std::int64_t>(quota[0], "shows") >= max_shows_per_course)
         throw show_limit_error();
 }
@@ -103,14 +105,12 @@ void validate_new_show(db::transaction& tx, const show& s)
 // Writes the show's row, and notifies the people affected. `before` of a new show is an empty draft.
 show store_show(db::transaction& tx, const show& before, const show& s)
 {
-    const auto after = db::read_first<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.about,
+    const auto after = db::read<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.about,
         s.starts_at, s.ends_at, s.time_zone, s.is_online, s.place, s.join_url, s.places, s.audience, s.state,
         before.sequence + (requires_notification(before, s) ? 1 : 0), s.poster_id, s.is_live,
-        s.recording_days));
-    if (!after) // another course has taken the id meanwhile
-        throw site::invalid("show_id", "This ID is already in use.");
-    publish_show_change(tx, before, *after);
-    return *after;
+        s.recording_days)[0]);
+    publish_show_change(tx, before, after);
+    return after;
 }
 
 std::optional<base::uuid> apply_poster_change(
@@ -157,6 +157,12 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     reject_sold_ticket_downgrade(taken_seats, before, desired, kinds_before, kinds);
 
     const auto after = store_show(tx, before, s);
+    // This follows the write, because a past show gives its channel again once it is moved to the future.
+    if (!before.is_draft()) {
+        const bool has_channel = !tx.exec(select_included_channel, s.show_id).empty();
+        if (const auto field = field_extending_free_admission(before, s, kinds_before, kinds, has_channel))
+            site::require_free_access(who, s.course_id, *field);
+    }
     if (after.starts_at > before.starts_at)
         tx.exec(delete_scans_before_opening, s.show_id);
     for (const auto& k : kinds)

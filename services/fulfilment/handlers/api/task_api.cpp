@@ -189,7 +189,7 @@ api_result put_package_route(const context& ctx, http::request& request, const v
     params.package_id = id;
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
-        return site::json_response(200, json_of(save_package(tx, by, site::rights_of(who), params)));
+        return site::json_response(200, json_of(save_package(tx, by, who, params)));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
 }

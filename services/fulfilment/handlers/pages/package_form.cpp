@@ -6,6 +6,7 @@
 #include "storage/packages.hpp"
 
 #include "coursegate/site/course_titles.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -204,9 +205,10 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
             {"ticked", entered.contains("kind-" + word)}});
     }
     if (view.saved)
-        data["preview"].push_back({{"package_title", view.saved->title},
-            {"amount", format_daily_limit(tr, *view.saved)}, {"lines", text_lines_json(view.saved->about)},
-            {"inputs", form_inputs_json(tr, *view.saved, {})}});
+        data["preview"].push_back(
+            {{"package_title", view.saved->title}, {"amount", format_daily_limit(tr, *view.saved)},
+                {"about_html", site::markdown_to_html(view.saved->about, 3)},
+                {"inputs", form_inputs_json(tr, *view.saved, {})}});
     data["room"] = format_storage_usage(tr, view.stored, ctx.limits);
     co_return render_staff_page(ctx, who, "package_form", packages_tab, std::move(data), error.sentence);
 }
@@ -250,7 +252,7 @@ page_response save_package_form(const context& ctx, http::request& request, cons
     auto body = [&](db::transaction& tx) {
         auto p = find_package(tx, id).value_or(package{});
         p.package_id = id;
-        save_package(tx, by, site::rights_of(who), parse_package_fields(std::move(p), entered));
+        save_package(tx, by, who, parse_package_fields(std::move(p), entered));
     };
     const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())

@@ -93,7 +93,7 @@ async::task<http::response> update_exam_route(const context& ctx, http::request&
         ctx, request, who, [&](db::transaction& tx, const site::actor& by, const exam& e) {
             site::body_reader body(request);
             const auto desired = apply_exam_settings(e, body);
-            update_exam_settings(tx, by, e, desired);
+            update_exam_settings(tx, by, who, e, desired);
             return site::json_response(200, site::json_of(desired));
         });
 }
@@ -122,6 +122,8 @@ async::task<http::response> save_question_route(
             o.optional_text("tolerance").value_or("")});
         o.reject_unread_fields();
     }
+    q.order = choose_option_order(q, body.optional_text("option_order").value_or(""));
+    q.is_case_sensitive = body.optional_flag("is_case_sensitive").value_or(false);
     body.reject_unread_fields();
     const bool is_new = request.method == "POST";
     if (!is_new)
@@ -260,8 +262,8 @@ async::task<http::response> grant_attempt_route(
     const auto user_id = site::path_uuid(request, "user");
     site::body_reader(request).reject_unread_fields();
     return run_exam_mutation(
-        ctx, request, who, [user_id](db::transaction& tx, const site::actor& by, const exam& e) {
-            return site::json_response(200, {{"tries_left", grant_extra_attempt(tx, by, e, user_id)}});
+        ctx, request, who, [user_id, &who](db::transaction& tx, const site::actor& by, const exam& e) {
+            return site::json_response(200, {{"tries_left", grant_extra_attempt(tx, by, who, e, user_id)}});
         });
 }
 

@@ -182,7 +182,7 @@ async::task<http::response> handle_save_exam_settings(
             desired.*s.member =
                 static_cast<int>(site::validate_number(f.text(s.name), s.name, s.min_value, s.max_value));
         f.reject_unread_fields();
-        update_exam_settings(tx, by, e, desired);
+        update_exam_settings(tx, by, who, e, desired);
     };
     const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())

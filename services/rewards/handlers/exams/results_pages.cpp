@@ -78,7 +78,7 @@ async::task<http::response> handle_grant_attempt(
         const auto e = load_editable_exam(tx, rights_of(who), id);
         path = admin_exam_path(e);
         site::run_idempotent(tx, ctx.keys, call,
-            [&] { return site::json_response(200, grant_extra_attempt(tx, by, e, user_id)); });
+            [&] { return site::json_response(200, grant_extra_attempt(tx, by, who, e, user_id)); });
     };
     const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())

@@ -25,6 +25,9 @@ create view v_goods_terms as
         'A refund removes the attempt.' as on_refund
     from exams left join designs d using (exam_id) group by exam_id;
 
+-- These IDs are taken even before billing is enabled.
+create view v_item_ids as select item_id, null::text as owner from v_goods_terms;
+
 create view v_goods_standings as
     select user_id, design_id as item_id, state = 'issued' or withdrawn_by is not null as is_had,
         case when state = 'issued' then 'Your certificate is ready.'
@@ -33,6 +36,8 @@ create view v_goods_standings as
             else 'You have met all requirements for the certificate.'
         end as note
     from certificates
+    union all select user_id, design_id, true, 'The school has revoked your certificate. Buying it will not restore it.' as note
+    from inherited_revocations
     union all select distinct user_id, exam_id, true, 'You have already passed this exam and do not need another attempt.' as note
     from sittings where is_passed and not is_trial;
 

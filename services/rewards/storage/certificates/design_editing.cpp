@@ -8,6 +8,8 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/course_titles.hpp"
+#include "coursegate/site/free_access.hpp"
+#include "coursegate/site/item_ids.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -23,10 +25,8 @@ namespace {
 
 constexpr std::int64_t max_designs_per_course = 20;
 
-// The first lock also holds for a design that does not exist yet. The second one lets the worker add certificates:
-// the worker holds rows of `due` meanwhile, for which a change of the design may wait.
-constexpr db::statement lock_design_id{"rewards.lock_design_id",
-    "select pg_advisory_xact_lock(hashtextextended('rewards.design/' || $1::uuid, 0))"};
+// This lock lets the worker add certificates: the worker holds rows of `due` meanwhile, for which a change of the
+// design may wait.
 constexpr db::statement lock_design_row{
     "rewards.lock_design_row", "select from rewards.designs where design_id = $1 for no key update"};
 
@@ -34,12 +34,9 @@ constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
     select from rewards.designs d, unnest(d.courses) as course
     where d.design_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
-// The caller chooses a design's id, and billing knows goods by their id alone.
-// Channels have their ids even before billing is enabled.
-constexpr db::statement select_other_use_of_id{"rewards.other_use_of_design_id", R"(
-    select from rewards.exams where exam_id = $1
-    union all select from catalog.v_item_ids where item_id = $1 and owner <> 'rewards'
-    union all select from telegram.v_goods_terms where item_id = $1)"};
+constexpr db::statement select_courses_with_sold_design{"rewards.courses_with_sold_design", R"(
+    select distinct course_id from rewards.designs, unnest(courses) as course_id
+    where is_sold and course_id = any ($1::bigint[]))"};
 
 constexpr db::statement upsert_design{"rewards.save_design", R"(
     insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
@@ -146,6 +143,18 @@ void require_sales_permission(const site::visitor& who, const design& wanted)
                 {}});
 }
 
+// A paid certificate is given away by making it free, and also by issuing a free one beside it.
+void authorize_free_design(
+    db::transaction& tx, const site::visitor& who, const std::optional<design>& saved, const design& wanted)
+{
+    const bool was_sold = saved && saved->is_sold;
+    if (wanted.is_sold || (!was_sold && !may_issue_new_certificates(saved, wanted)))
+        return;
+    for (const auto& row :
+        tx.exec(select_courses_with_sold_design, was_sold ? saved->courses : wanted.courses))
+        site::require_free_access(who, db::get<std::int64_t>(row, "course_id"), "is_sold");
+}
+
 } // namespace
 
 nlohmann::json design_json(const design& d)
@@ -234,16 +243,16 @@ bool may_issue_new_certificates(const std::optional<design>& saved, const design
 design save_design(db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
 {
     const auto& id = wanted.design_id;
-    tx.exec(lock_design_id, id);
+    site::lock_item_id(tx, id);
     tx.exec(lock_design_row, id);
     const auto saved = find_own_design(tx, site::rights_of(who), id);
     if (saved)
         require_owner_to_move_design(tx, who, *saved, wanted);
     if (wanted.is_sold != (saved && saved->is_sold))
         require_sales_permission(who, wanted);
-    if ((!saved || (wanted.is_sold && !saved->is_sold)) && !tx.exec(select_other_use_of_id, id).empty())
-        throw site::request_error(site::error_kind::conflict, site::slug::duplicate,
-            "This ID is already in use. Generate a new one.", "id");
+    authorize_free_design(tx, who, saved, wanted);
+    if (!saved)
+        site::claim_item_id(tx, id, "id");
     if ((!saved || saved->courses != wanted.courses) &&
         !tx.exec(select_full_course, id, wanted.courses, max_designs_per_course).empty())
         throw site::limit_reached("courses",

@@ -5,6 +5,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/free_access.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/request_error.hpp"
@@ -37,17 +38,22 @@ constexpr db::statement select_exam_use{"rewards.exam_use", R"(
     select exists (select from rewards.designs where exam_id = $1) as is_required,
       exists (select from rewards.sittings where exam_id = $1 and handed_in_at is null and not is_trial) as is_sat)"};
 
+constexpr db::statement select_exam_products{
+    "rewards.exam_products", "select from catalog.v_item_offers where item_id = $1"};
+
 constexpr db::statement delete_one_exam{
     "rewards.delete_exam", "delete from rewards.exams where exam_id = $1"};
 
 constexpr db::statement insert_questions{"rewards.add_questions", R"(
-    insert into rewards.questions (question_id, exam_id, kind, text, options, step_id)
-    select (q ->> 'question_id')::uuid, $1, q ->> 'kind', q ->> 'text', q -> 'options', (q ->> 'step_id')::bigint
+    insert into rewards.questions (question_id, exam_id, kind, text, options, step_id, option_order, is_case_sensitive)
+    select (q ->> 'question_id')::uuid, $1, q ->> 'kind', q ->> 'text', q -> 'options', (q ->> 'step_id')::bigint,
+      q ->> 'option_order', (q ->> 'is_case_sensitive')::boolean
     from jsonb_array_elements($2::jsonb) with ordinality as given (q, n) order by n)"};
 
 constexpr db::statement update_question{"rewards.change_question", R"(
-    update rewards.questions set kind = $2, text = $3, options = $4::jsonb, changed_at = now()
-    where question_id = $1 and (kind, text, options) <> ($2, $3, $4::jsonb))"};
+    update rewards.questions set kind = $2, text = $3, options = $4::jsonb, option_order = $5, is_case_sensitive = $6,
+      changed_at = now()
+    where question_id = $1 and (kind, text, options, option_order, is_case_sensitive) <> ($2, $3, $4::jsonb, $5, $6))"};
 
 constexpr db::statement delete_one_question{
     "rewards.delete_question", "delete from rewards.questions where question_id = $1"};
@@ -106,8 +112,17 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
     return desired;
 }
 
-void update_exam_settings(db::transaction& tx, const site::actor& by, const exam& e, const exam& desired)
+void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& e)
 {
+    if (!tx.exec(select_exam_products, e.exam_id).empty())
+        site::require_free_access(who, e.course_id, "tries");
+}
+
+void update_exam_settings(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e, const exam& desired)
+{
+    if (desired.tries > e.tries)
+        authorize_free_attempts(tx, who, e);
     tx.exec(update_exam, e.exam_id, desired.title, desired.draw, desired.minutes, desired.pass_percent,
         desired.tries, desired.pause_minutes);
     if (const auto before = site::json_of(e), after = site::json_of(desired); before != after)
@@ -175,9 +190,10 @@ question save_question(db::transaction& tx, const site::actor& by, const exam& e
     if (!one[0].is_new())
         throw exam_conflict_error(
             site::slug::duplicate, error_message(say("This question is already in the exam.")), "text");
-    if (!is_new && tx.exec(update_question, q.question_id, std::string(to_string(q.kind)), q.text,
-                         options_to_json(q.options).dump())
-                           .affected_rows() > 0)
+    if (!is_new &&
+        tx.exec(update_question, q.question_id, std::string(to_string(q.kind)), q.text,
+              options_to_json(q.options).dump(), std::string(to_string(q.order)), q.is_case_sensitive)
+                .affected_rows() > 0)
         audit_exam(tx, by, "exam.change_question", e, nlohmann::json::object(),
             {{"question_id", site::json_of(q.question_id)}});
     return one[0].parsed;

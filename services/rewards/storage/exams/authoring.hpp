@@ -11,6 +11,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 #include "coursegate/site/staff_rights.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -44,7 +45,10 @@ exam lock_editable_exam(db::transaction& tx, const site::staff_rights& rights, c
 // The caller has checked the permission for the course. course_not_found, limit_reached.
 exam create_exam(db::transaction& tx, const site::actor& by, exam desired);
 // Takes the title and the settings from `desired`.
-void update_exam_settings(db::transaction& tx, const site::actor& by, const exam& e, const exam& desired);
+void update_exam_settings(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e, const exam& desired);
+// Requires `free_access` if a product has attempts at the exam. A withdrawn product counts, because it can return.
+void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& e);
 // With its questions and results. exam_in_use while a certificate requires the exam, or somebody is taking it.
 void delete_exam(db::transaction& tx, const site::actor& by, const exam& e);
 

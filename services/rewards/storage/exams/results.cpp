@@ -109,8 +109,10 @@ std::vector<student_exam_result> list_exam_results(
     return db::read_all<student_exam_result>(tx.exec(select_exam_takers, exam_id, search, skip, limit));
 }
 
-int grant_extra_attempt(db::transaction& tx, const site::actor& by, const exam& e, const base::uuid& user_id)
+int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e,
+    const base::uuid& user_id)
 {
+    authorize_free_attempts(tx, who, e);
     const auto given = db::get_first<int>(tx.exec(upsert_granted_attempt, e.exam_id, user_id), "tries");
     if (!given)
         throw site::not_found("This student has not taken the exam.", "user");

@@ -162,10 +162,10 @@ async::task<http::response> handle_channel_form(
         if (action == "connect")
             next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
         else if (action == "give")
-            set_channel_access(
-                tx, by, c, f.text_or("with_course", "") == "on", parse_show_ids(f.checked_boxes("show-")));
+            set_channel_access(tx, by, who, c, f.text_or("with_course", "") == "on",
+                parse_show_ids(f.checked_boxes("show-")));
         else if (action == "disconnect") {
-            disconnect_channel(tx, by, c);
+            disconnect_channel(tx, by, who, c);
             next = "/admin/channels";
         }
         else
@@ -238,7 +238,7 @@ async::task<http::response> change_channel_route(
         if (course_id)
             c = load_visible_channel(tx, who, choose_channel_course(tx, ctx, who, by, c, *course_id));
         if (with_course || show_ids)
-            set_channel_access(tx, by, c, with_course.value_or(c.with_course),
+            set_channel_access(tx, by, who, c, with_course.value_or(c.with_course),
                 parse_show_ids(show_ids.value_or(c.show_ids)));
         return site::json_response(200, site::json_of(load_visible_channel(tx, who, c.channel_id)));
     };
@@ -252,7 +252,7 @@ async::task<http::response> disconnect_channel_route(
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
-        disconnect_channel(tx, by, lock_editable_channel(tx, who, id));
+        disconnect_channel(tx, by, who, lock_editable_channel(tx, who, id));
         return site::stored_response{204, ""};
     };
     co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);

@@ -4,6 +4,7 @@
 #include "storage/member_lists.hpp"
 
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/free_access.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -122,6 +123,8 @@ int apply_member_decision(
 {
     const auto course_id = load_visible_member_counts(tx, who, what.channel_id).course_id;
     site::require_can_edit(who, course_id);
+    if (!what.is_managed) // the person stays without access
+        site::require_free_access(who, course_id, "is_managed");
     const auto before = what.telegram_id
                             ? set_auto_removal(tx, what.channel_id, *what.telegram_id, what.is_managed)
                             : std::nullopt;

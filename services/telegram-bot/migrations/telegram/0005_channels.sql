@@ -63,7 +63,7 @@ language sql stable as $$
             where e.is_teacher or not exists (select from access.v_reserved_courses r
                 where r.course_id = course and r.since <= e.joined_at)
         union all select user_id, until from access.v_entitlements
-            where course_id = course and source is distinct from 'canary' and since <= now()) h
+            where course_id = course and lesson_id is null and source is distinct from 'canary' and since <= now()) h
     cross join lateral (select least(h.until,
         (select access_until from catalog.v_access_ends a where a.course_id = course)) as until) t
     where coalesce(t.until > now(), true)
@@ -209,11 +209,14 @@ begin
     end if;
 end $$;
 
--- The people whose purchase of the channel has not ended.
+-- The people whose purchase of the channel has not ended, and those who have it with a ticket or a season pass.
 create function channel_buyers(c channels) returns bigint
 language sql stable security definer set search_path = telegram, pg_temp as $$
-    select count(distinct user_id) from accounts.v_bought_goods
-    where item_id = c.channel_id and course_id = c.course_id and coalesce(until > now(), true)
+    select count(*) from (
+        select user_id from accounts.v_bought_goods
+        where item_id = c.channel_id and course_id = c.course_id and coalesce(until > now(), true)
+        union select a.user_id from shows_granting_channels() g join telegram.v_attendees a using (show_id)
+        where g.channel_id = c.channel_id and a.why in ('ticket', 'season')) buyers
 $$;
 
 -- Whether anybody depends on the bot to get in: a buyer, a product's next buyer, a student, or a coming show's guest.
@@ -231,7 +234,9 @@ create view v_goods as
 
 create view v_goods_actions as select item_id, 'Join channel' as action_label from v_goods;
 
--- Includes channels that are not for sale, so that no other slice lets a caller take their ids.
+-- These IDs are taken even before billing is enabled.
+create view v_item_ids as select channel_id as item_id, null::text as owner from channels;
+
 create view v_goods_terms as
     select channel_id as item_id, null::boolean as is_once,
         not (course_id is not null and username is null and can_invite and can_restrict) as is_paused,
