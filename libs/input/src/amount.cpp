@@ -1,6 +1,7 @@
 #include "coursegate/input/amount.hpp"
 
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/input/unicode_properties.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -15,7 +16,7 @@ parse_result<amount> parse_amount(std::string_view text, int decimals)
     static const std::regex in_groups(R"(([1-9]\d{0,2}([ '.,])\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?)");
     static const std::regex in_one(R"((\d+)(?:[.,](\d+))?)");
 
-    const auto written = normalize_ascii(text);
+    const auto written = to_ascii_digits(normalize_ascii(text));
     parse_result<amount> out;
     const auto read = [&](std::string whole, const std::string& fraction, bool is_guessed) {
         std::erase_if(whole, [](char c) { return c < '0' || c > '9'; });

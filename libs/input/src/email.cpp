@@ -54,6 +54,10 @@ std::string_view extract_address(std::string_view text)
     text = base::trimmed(text, " ,;\"()[]");
     while (text.ends_with('.'))
         text.remove_suffix(1);
+    for (const auto& [left, right] :
+        {std::pair<std::string_view, std::string_view>{"«", "»"}, {"“", "”"}, {"'", "'"}})
+        if (text.size() > left.size() + right.size() && text.starts_with(left) && text.ends_with(right))
+            return text.substr(left.size(), text.size() - left.size() - right.size());
     return text;
 }
 

@@ -1,6 +1,7 @@
 #include "coursegate/input/number.hpp"
 
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/input/unicode_properties.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -78,7 +79,7 @@ parse_result<std::string> expand_exponent(const std::string& text)
 
 parse_result<std::string> strip_spreadsheet_format(std::string_view text)
 {
-    auto written = normalize_ascii(text);
+    auto written = to_ascii_digits(normalize_ascii(text));
     if (written.starts_with('\'')) // the prefix that marks text in a spreadsheet
         written.erase(0, 1);
     auto out = expand_exponent(written);

@@ -1,32 +1,48 @@
 #include "coursegate/input/person_name.hpp"
 
-#include <utf8proc.h>
+#include "coursegate/input/unicode_properties.hpp"
+
+#include <algorithm>
 
 namespace coursegate::input {
+namespace {
+
+bool is_name_punctuation(char32_t c)
+{
+    constexpr std::u32string_view signs =
+        U" .,()'`´′\"„·•‧・･＝"
+        U"\u055A\u05F3\u05F4\u060C\u0F0B\u0F0D\u1361" // Armenian, Hebrew, Arabic, Tibetan and Ethiopic
+        U"\u200C\u200D";                              // Persian and Indic spelling needs the joiners
+    const auto kind = general_category(c);
+    return kind == "Pd" || kind == "Pi" || kind == "Pf" || signs.find(c) != signs.npos; // dashes and quotes
+}
+
+// "Ravi a/l Muthu" and "Priya d/o Raj", as in Malaysia and Singapore.
+bool is_patronymic_slash(std::u32string_view name, std::size_t at)
+{
+    return name[at] == U'/' && at >= 2 && at + 2 < name.size() && name[at - 2] == U' ' &&
+           name[at + 2] == U' ';
+}
+
+} // namespace
 
 bool is_person_name(std::string_view text)
 {
-    constexpr std::u32string_view joiners = U" -‐‑'’.·・";
-    constexpr int max_marks = 3; // on one letter; more of them pile up over the lines above
-    const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
-    bool has_letter = false;
-    int marks = 0;
-    for (std::size_t at = 0; at < text.size();) {
-        utf8proc_int32_t c = 0;
-        const auto size = utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(text.size() - at), &c);
-        if (size <= 0)
+    constexpr int max_accents = 3; // on one letter; more of them pile up over the lines above
+    const auto name = to_code_points(text);
+    int accents = 0;
+    for (std::size_t at = 0; at < name.size(); ++at) {
+        const auto kind = general_category(name[at]);
+        if (is_letter(name[at]) || kind == "Nl") // Nl: Roman numerals
+            accents = 0;
+        else if (kind == "Mn")
+            ++accents;
+        else if (kind != "Mc" && !is_name_punctuation(name[at]) && !is_patronymic_slash(name, at))
             return false;
-        at += static_cast<std::size_t>(size);
-        const auto kind = utf8proc_category(c);
-        const bool is_letter = kind >= UTF8PROC_CATEGORY_LU && kind <= UTF8PROC_CATEGORY_LO;
-        const bool is_mark = kind == UTF8PROC_CATEGORY_MN || kind == UTF8PROC_CATEGORY_MC;
-        marks = is_mark ? marks + 1 : 0;
-        if (marks > max_marks ||
-            (!is_letter && !is_mark && joiners.find(static_cast<char32_t>(c)) == joiners.npos))
+        if (accents > max_accents)
             return false;
-        has_letter = has_letter || is_letter;
     }
-    return has_letter;
+    return std::ranges::any_of(name, [](char32_t c) { return is_letter(c); });
 }
 
 } // namespace coursegate::input

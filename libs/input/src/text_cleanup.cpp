@@ -1,6 +1,7 @@
 #include "coursegate/input/text_cleanup.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/input/unicode_properties.hpp"
 
 #include <utf8proc.h>
 
@@ -51,29 +52,132 @@ bool is_printable_ascii(std::string_view text)
     return std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c < 0x7F; });
 }
 
-std::string clean_with(std::string_view text, int options, utf8proc_custom_func each)
+// Whether a joiner or a selector after `c` can change how it is drawn. In Latin, Greek and Cyrillic words it would only
+// make two names that look the same differ.
+bool has_shaped_forms(char32_t c)
 {
-    if (is_printable_ascii(text))
-        return std::string(base::trimmed(text));
-    return std::string(
-        base::trimmed(map_characters(text, options | UTF8PROC_IGNORE | UTF8PROC_STRIPCC, each)));
+    constexpr char32_t first_hebrew = 0x590;
+    return c == U'©' || c == U'®' || (c >= first_hebrew && !is_ignorable(c));
+}
+
+bool is_variation_selector(char32_t c)
+{
+    return (c >= 0xFE00 && c <= 0xFE0F) || (c >= 0xE0100 && c <= 0xE01EF) || (c >= 0x180B && c <= 0x180F);
+}
+
+// The length of the tags that turn a black flag into that of a region, such as Scotland; 0 if `rest` begins otherwise.
+std::size_t flag_tags_length(std::u32string_view rest)
+{
+    constexpr std::size_t max_tags = 7;
+    const auto end = rest.substr(0, max_tags + 1).find(U'\U000E007F');
+    const auto is_tag = [](char32_t c) { return c >= 0xE0030 && c <= 0xE007A; };
+    return end != rest.npos && std::ranges::all_of(rest.substr(0, end), is_tag) ? end + 1 : 0;
+}
+
+// How many code points at the front of `rest` belong to the visible text, after `before`.
+std::size_t visible_length(char32_t before, std::u32string_view rest)
+{
+    if (!is_ignorable(rest[0]))
+        return 1;
+    if (rest[0] == U'\u200C' || rest[0] == U'\u200D')
+        return has_shaped_forms(before) || is_variation_selector(before) ? 1 : 0;
+    if (is_variation_selector(rest[0]))
+        return has_shaped_forms(before) || rest.starts_with(U"\uFE0F\u20E3") ? 1 : 0; // a keycap
+    return before == U'🏴' ? flag_tags_length(rest) : 0;
+}
+
+std::u32string without_invisible(std::u32string_view rest)
+{
+    std::u32string out;
+    while (!rest.empty()) {
+        const auto length = visible_length(out.empty() ? U' ' : out.back(), rest);
+        out += rest.substr(0, length);
+        rest.remove_prefix(std::max<std::size_t>(length, 1));
+    }
+    return out;
+}
+
+// Code that is copied from a page is often indented with no-break spaces.
+std::string indentation_of(std::string_view line)
+{
+    std::string out;
+    for (const auto c : to_code_points(line)) {
+        if (c != U' ' && c != U'\t' && c != U'\u00A0')
+            break;
+        out += c == U'\t' ? '\t' : ' ';
+    }
+    return out;
 }
 
 } // namespace
 
 std::string clean_text(std::string_view text)
 {
-    return clean_with(text, 0, map_whitespace);
+    if (is_printable_ascii(text))
+        return std::string(base::trimmed(text));
+    auto out = map_characters(text, UTF8PROC_STRIPCC, map_whitespace);
+    const auto all = to_code_points(out);
+    // A removed character may have kept a letter from its accent, so the rest is composed again.
+    if (const auto visible = without_invisible(all); visible != all && to_utf8(all) == out)
+        out = map_characters(to_utf8(visible), 0, map_whitespace);
+    return std::string(base::trimmed(out));
+}
+
+std::string clean_lines(std::string_view text)
+{
+    std::string out, gap;
+    for (bool is_fenced = false; !text.empty();) {
+        const auto typed = text.substr(0, text.find('\n'));
+        text.remove_prefix(std::min(typed.size() + 1, text.size()));
+        const auto line = clean_text(typed);
+        if (is_fenced || gap.size() < 2)
+            gap += '\n';
+        if (line.empty())
+            continue;
+        out += out.empty() ? line : gap + indentation_of(typed) + line;
+        gap.clear();
+        is_fenced = is_fenced != line.starts_with("```");
+    }
+    return out;
+}
+
+std::string_view grapheme_prefix(std::string_view text, std::size_t max_length)
+{
+    // No emoji is longer. A pile of accents is cut anywhere, so that something is left of it.
+    constexpr std::size_t max_grapheme_bytes = 48;
+    const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
+    utf8proc_int32_t before = '\n', state = 0;
+    for (std::size_t at = 0, boundary = 0, count = 0; at < text.size(); ++count) {
+        utf8proc_int32_t c = 0;
+        const auto size = utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(text.size() - at), &c);
+        if (utf8proc_grapheme_break_stateful(before, c, &state) || at - boundary > max_grapheme_bytes)
+            boundary = at;
+        if (count == max_length)
+            return text.substr(0, boundary);
+        before = c;
+        at += size > 0 ? static_cast<std::size_t>(size) : 1;
+    }
+    return text;
+}
+
+std::string shorten(std::string_view text, std::size_t max_length)
+{
+    if (text.size() <= max_length || grapheme_prefix(text, max_length).size() == text.size())
+        return std::string(text);
+    return max_length == 0 ? "" : std::string(grapheme_prefix(text, max_length - 1)) + "…";
 }
 
 std::string normalize_ascii(std::string_view text)
 {
-    return clean_with(text, UTF8PROC_LUMP, map_to_ascii);
+    if (is_printable_ascii(text))
+        return std::string(base::trimmed(text));
+    return std::string(base::trimmed(
+        map_characters(text, UTF8PROC_LUMP | UTF8PROC_IGNORE | UTF8PROC_STRIPCC, map_to_ascii)));
 }
 
 std::string strip_digit_separators(std::string_view text)
 {
-    auto out = normalize_ascii(text);
+    auto out = to_ascii_digits(normalize_ascii(text));
     std::erase_if(out, [](char c) { return c == ' ' || c == '-'; });
     return out;
 }

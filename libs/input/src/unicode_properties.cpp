@@ -47,6 +47,19 @@ bool is_ignorable(char32_t c)
     return utf8proc_get_property(static_cast<utf8proc_int32_t>(c))->ignorable != 0;
 }
 
+std::string to_ascii_digits(std::string_view utf8)
+{
+    auto text = to_code_points(utf8);
+    for (auto& c : text) {
+        char32_t run = 0; // Unicode keeps each set of digits together, from zero to nine
+        while (c > 0x7F && general_category(c - run) == "Nd")
+            ++run;
+        if (run > 0)
+            c = U'0' + (run - 1) % 10;
+    }
+    return to_utf8(text);
+}
+
 char32_t upper_case(char32_t c)
 {
     return static_cast<char32_t>(utf8proc_toupper(static_cast<utf8proc_int32_t>(c)));

@@ -81,12 +81,12 @@ std::string_view expected_url_message(stepik_entity what)
 
 bool is_stepik_url(std::string_view text)
 {
-    return text.find(site) != text.npos;
+    return base::to_lower(text).find(site) != text.npos;
 }
 
 parse_result<std::int64_t> parse_stepik_id(std::string_view text, stepik_entity what)
 {
-    const auto written = normalize_ascii(text);
+    const auto written = base::to_lower(normalize_ascii(text)); // phones begin with a capital letter
     const auto at = written.find(site);
     if (at == written.npos)
         return parse_integer(written);

@@ -132,7 +132,8 @@ TEST_CASE("a code is 9 digits in any groups, and one that has lost its zero is n
     for (const char* written : {"555-000-222.", "«555 000 222»", "№555000222", "Code: 555.000.222"})
         CHECK(normalize_access_code(written) == "555000222");
     CHECK(value_or_error(parse_access_code("048-796-695")) == "048796695");
-    for (const char* written : {"", "12", "1234567890", "12345678a", "-----------", "١٢٣٤٥٦٧٨٩"})
+    CHECK(value_or_error(parse_access_code("١٢٣٤٥٦٧٨٩")) == "123456789");
+    for (const char* written : {"", "12", "1234567890", "12345678a", "-----------", "12345678²"})
         CHECK(
             has_prefix(value_or_error(parse_access_code(written)), "! A Boomstream code must have 9 digits"));
     CHECK(has_prefix(value_or_error(parse_access_code("4,8797E+08")), "! The spreadsheet rounded"));
@@ -190,6 +191,16 @@ TEST_CASE("a phone number is one that exists, as its digits with the country's c
         CHECK(has_prefix(value_or_error(parse_phone(written, in_russia)), "! Enter a valid phone number"));
     }
     CHECK(has_prefix(value_or_error(parse_phone("7,9161E+10", in_russia)), "! The spreadsheet rounded"));
+}
+
+TEST_CASE("values are read as other keyboards and programs write them")
+{
+    CHECK(value_or_error(parse_phone("+٧٩١٦١٢٣٤٥٦٧")) == "79161234567");
+    CHECK(value_or_error(parse_integer("۱۹۰")) == "190");
+    CHECK(normalize_access_code("१२३ ४५६ ७८९") == "123456789");
+    CHECK(value_or_error(parse_stepik_id("Stepik.org/course/7", stepik_entity::course)) == "7");
+    for (const char* written : {"«a@example.org».", "“a@example.org”", "'a@example.org'"})
+        CHECK(value_or_error(parse_email(written)) == "a@example.org");
 }
 
 TEST_CASE("IDs are extracted from Stepik URLs")

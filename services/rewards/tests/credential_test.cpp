@@ -62,11 +62,13 @@ TEST_CASE("a credential is signed to the byte as in the test vector")
 
 TEST_CASE("a holder's name must consist of letters")
 {
-    for (const auto* name :
-        {"Анна Петрова-Водкина", "Мар’яна", "J. O'Neil", "Nguyễn Thị", "山田・太郎", "अनुष्का"})
+    for (const auto* name : {"Анна Петрова-Водкина", "Мар’яна", "J. O'Neil", "Nguyễn Thị", "山田・太郎",
+             "अनुष्का", "O‘tkir G‘aniyev", "John Smith, Jr.", "Мар`яна", "D´Angelo", "Иванова (Петрова)",
+             "Robert “Bob” Lee", "Ravi a/l Muthu", "Henry Ⅷ", "ကျော်", "བསྟན་འཛིན", "ג׳ורג׳", "علی\u200Cرضا",
+             "ジャン＝ポール"})
         CHECK(is_valid_holder_name(name));
-    for (const auto* name : {"", " - ", "user123", "Anna 🌸", "<b>", "a@b.c", "An\xE2\x80\xAEna", "\xFF",
-             "Z\u0301\u0301\u0301\u0301"})
+    for (const auto* name : {"", " - ", "user123", "Anna 🌸", "<b>", "a@b.c", "t.me/shop", "(,)",
+             "An\xE2\x80\xAEna", "\xFF", "Z\u0301\u0301\u0301\u0301"})
         CHECK_FALSE(is_valid_holder_name(name));
     CHECK_FALSE(is_valid_holder_name(std::string(101, 'a')));
 }

@@ -14,6 +14,9 @@ std::string_view general_category(char32_t c); // "Lu", "Nd", "Sc"
 bool is_letter(char32_t c);
 bool is_ignorable(char32_t c); // is not drawn, whatever its category
 
+// Turns the decimal digits of any script into 0 to 9. Arabic and Persian keyboards type their own.
+std::string to_ascii_digits(std::string_view utf8);
+
 char32_t upper_case(char32_t c);
 char32_t lower_case(char32_t c);
 
