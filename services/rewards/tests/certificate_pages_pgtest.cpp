@@ -11,6 +11,23 @@ namespace coursegate::rewards::tests {
 
 using Catch::Contains;
 
+TEST_CASE_METHOD(school, "a certificate has the holder's day for every reader, also after a move", "[holder]")
+{
+    add_design();
+    const auto anna = add_student();
+    sql("update accounts.users set time_zone = 'Pacific/Pago_Pago'");
+    finish_course(anna, 5, "'2026-01-01 06:09Z'::timestamptz");
+    const auto page = certificate_path(certificate_of(anna).code);
+    sql("update accounts.users set time_zone = 'Asia/Vladivostok'");
+    gateway.post(anna, page + "/name", {{"name", "O‘tkir G‘aniyev, Jr."}});
+    gateway.post(anna, page + "/share", {{"way", "linkedin"}});
+    const auto day = Contains("31 December 2025");
+    CHECK_THAT(gateway.get(anonymous_visitor(), page).text,
+        day && !Contains("1 January 2026") && Contains("G‘aniyev, Jr."));
+    CHECK_THAT(gateway.get(anna, page + "?then=linkedin").text, Contains("issueYear=2025"));
+    CHECK_THAT(gateway.get(clara, "/admin/rewards").text, day);
+}
+
 TEST_CASE_METHOD(school,
     "a certificate page is private until its holder shares it, and verifies its own signature", "[holder]")
 {

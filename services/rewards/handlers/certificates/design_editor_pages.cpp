@@ -10,11 +10,10 @@
 #include "storage/certificates/student_certificates.hpp"
 #include "storage/exams/exam_queries.hpp"
 
-#include "coursegate/async/thread_pool.hpp"
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/images/image_reencoding.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/form_fields.hpp"
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -32,7 +31,7 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr images::limits signature_limits{600, 162, 40 * 1024};
+constexpr site::image_field signature_field{"picture", {600, 162, 40 * 1024}, images::encode_png};
 
 // The form as it was typed.
 struct design_form_values
@@ -131,6 +130,7 @@ design_preview build_design_preview(
         !std::ranges::all_of(out.proposed.courses, [&](auto id) { return of_students.can_view(id); }))
         name = ctx.pages.text(out.proposed.language, texts::say("Alexandra Constantinescu"));
     out.sample = build_certificate_document(tx, out.proposed, name);
+    out.sample.time_zone = who.time_zone;
     return out;
 }
 
@@ -424,19 +424,8 @@ async::task<void> update_signature_image(
     auto check = [&](db::transaction& tx) { lock_own_design(tx, site::rights_of(who), design_id); };
     co_await ctx.db.transact(check); // nothing is decoded for somebody else's design
     std::string png;
-    if (!file.empty()) {
-        static const async::thread_pool_settings one{"signatures", 1, 8, true};
-        static async::thread_pool thread(one);
-        auto encode = [file = std::move(file)] {
-            const auto image = images::decode(file, signature_limits);
-            return image.has_value() ? images::encode_png(*image, signature_limits) : std::string();
-        };
-        png = co_await thread.run(std::move(encode));
-        if (png.empty())
-            throw site::invalid("picture",
-                input::error_message{
-                    std::string(texts::say("Select a JPEG or PNG image of up to 16 megapixels.")), {}});
-    }
+    if (!file.empty())
+        png = co_await site::reencode_image(who.user_id, signature_field, std::move(file));
     auto body = [&](db::transaction& tx) {
         save_signature_image(tx, by, lock_own_design(tx, site::rights_of(who), design_id), png);
     };

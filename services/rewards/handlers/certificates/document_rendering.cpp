@@ -50,7 +50,7 @@ struct document_labels
 document_labels localize_document_labels(
     const texts::catalogue& translations, const certificate_document& p, const std::string& site_url)
 {
-    const texts::localizer v(translations, {p.language, "UTC"});
+    const texts::localizer v(translations, {p.language, p.time_zone});
     document_labels out{v.text(say("CERTIFICATE")), {}, v.format_day(p.date),
         v.text(say("Date of completion")), v.text(say("Scan to verify")),
         site_url + "/certificates/" + p.code};
@@ -138,8 +138,7 @@ const printable_signature& cached_signature_image(std::string_view png)
     const auto decoded = images::decode(png, limit);
     if (!decoded.has_value())
         return last = {std::string(png)};
-    const auto small = images::scale_down(*decoded, limit.width, limit.height);
-    return last = {std::string(png), images::encode_jpeg(small, limit), small.width, small.height};
+    return last = {std::string(png), images::encode_jpeg(*decoded, limit), decoded->width, decoded->height};
 }
 
 // The image sits on the signature line and keeps its aspect ratio.

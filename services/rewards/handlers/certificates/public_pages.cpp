@@ -40,17 +40,27 @@ http::response certificate_gone_response(const context& ctx, const visitor& who,
     return site::to_response(part, 410);
 }
 
-constexpr std::string_view account_deleted_message =
-    say("The certificate was deleted along with the account of its holder. It was not revoked.");
+async::task<http::response> erased_certificate_response(
+    const context& ctx, const http::request& request, const visitor& who)
+{
+    auto read = [&](db::transaction& tx) {
+        return was_revoked_before_erasure(tx, request.path_parameters.at("code"));
+    };
+    const bool was_revoked = co_await ctx.db.snapshot(read);
+    co_return certificate_gone_response(ctx, who,
+        was_revoked
+            ? say("The school revoked this certificate. The account of its holder was deleted later.")
+            : say("The certificate was deleted along with the account of its holder. It was not revoked."));
+}
 
 // The data of certificate_details.part.html: all that the document says, in the reader's language.
 nlohmann::json certificate_details_data(
     const context& ctx, const certificate_document& p, const site::page_translator& tr)
 {
-    const texts::localizer in_utc(
-        ctx.pages.translations(), {tr.language(), "UTC"}); // the day that the document has
+    const texts::localizer at_holder(
+        ctx.pages.translations(), {tr.language(), p.time_zone}); // the day that the document has
     nlohmann::json out{{"holder", p.name}, {"paper_language", p.language}, {"paper_text", p.text},
-        {"paper_title", p.title}, {"paper_school", p.school}, {"date", in_utc.format_day(p.date)},
+        {"paper_title", p.title}, {"paper_school", p.school}, {"date", at_holder.format_day(p.date)},
         {"number", p.code},
         {"signer", p.signer + (p.signer.empty() || p.signer_role.empty() ? "" : ", ") + p.signer_role}};
     for (const auto& c : p.courses)
@@ -89,7 +99,7 @@ async::task<http::response> download_certificate_pdf(
     };
     const auto c = co_await ctx.db.snapshot(read);
     if (!c)
-        co_return certificate_gone_response(ctx, who, account_deleted_message);
+        co_return co_await erased_certificate_response(ctx, request, who);
     if (c->withdrawn_at)
         co_return certificate_gone_response(
             ctx, who, say("The school has revoked this certificate, so the PDF is no longer available."));
@@ -174,7 +184,7 @@ async::task<http::response> render_certificate_page(
     };
     const auto checked = co_await ctx.db.snapshot(read);
     if (!checked.found)
-        co_return certificate_gone_response(ctx, who, account_deleted_message);
+        co_return co_await erased_certificate_response(ctx, request, who);
     const auto& c = *checked.found;
     const auto& p = *c.newest;
     const site::page_translator tr(ctx.pages, who);

@@ -83,12 +83,13 @@ std::string holder_status_label(const site::page_translator& tr, const holder_ro
     return tr.text(say("Pending: {missing}"), {{"missing", missing}});
 }
 
-nlohmann::json holder_row_data(const site::page_translator& tr, const holder_row& row)
+nlohmann::json holder_row_data(const context& ctx, const site::page_translator& tr, const holder_row& row)
 {
+    const texts::localizer at_holder(ctx.pages.translations(), {tr.language(), row.time_zone});
     return {{"path", admin_certificate_path(row.certificate_id)},
         {"holder", site::name_or_email(row.name, row.email)},
         {"holder_email", site::display_email(row.email)}, {"design_title", row.title},
-        {"finished", tr.format_day(row.earned_at)}, {"state_words", holder_status_label(tr, row)},
+        {"finished", at_holder.format_day(row.completed_at)}, {"state_words", holder_status_label(tr, row)},
         {"is_" + row.state, true}};
 }
 
@@ -161,7 +162,7 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
         data["earlier"] =
             "/admin/rewards" + query + "&cursor=" + base::percent_encode(cursor_after(found.rows.back()));
     for (const auto& row : found.rows)
-        data["holders"].push_back(holder_row_data(tr, row));
+        data["holders"].push_back(holder_row_data(ctx, tr, row));
     data["words"] = search.only.search_text.value_or("");
     data["nobody"] = found.rows.empty();
     if (site::rights_of(who, site::right::exports).is_staff())
@@ -226,7 +227,7 @@ async::task<http::response> render_holder_details(
     };
     const auto row = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
-    auto data = holder_row_data(tr, row);
+    auto data = holder_row_data(ctx, tr, row);
     data.update({{"error", error}, {"holder_name", row.name}, {"user_id", base::to_string(row.user_id)},
         {"is_shared", row.is_shared}, {"is_refunded", whole.is_refunded()},
         {"why", row.withdrawn_reason.value_or("")},

@@ -70,7 +70,10 @@ async::task<http::response> render_own_certificates(
     };
     const auto found = co_await ctx.db.transact(read);
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"is_empty", found.held.empty() && found.prospects.empty()}};
+    nlohmann::json data{
+        {"is_empty", found.held.empty() && found.prospects.empty() && found.revoked_titles.empty()}};
+    for (const auto& title : found.revoked_titles)
+        data["revoked"].push_back({{"paper_title", title}});
     for (const auto& c : found.held) {
         auto one = holder_actions_data(ctx, c, who);
         one["paper_title"] = c.newest->title;
@@ -161,7 +164,9 @@ std::string certificate_pdf_path(const std::string& code)
 
 std::string linkedin_add_certificate_url(const certificate_document& p, const std::string& site_url)
 {
-    const auto date = site::format_iso_date(p.date, {}); // "2026-12-01"
+    site::reader holder;
+    holder.time_zone = p.time_zone;
+    const auto date = site::format_iso_date(p.date, holder); // "2026-12-01"
     return "https://www.linkedin.com/profile/add?startTask=CERTIFICATION_NAME&name=" +
            base::percent_encode(p.title) + "&organizationName=" + base::percent_encode(p.school) +
            "&issueYear=" + date.substr(0, 4) + "&issueMonth=" + std::to_string(std::stoi(date.substr(5, 2))) +

@@ -9,7 +9,7 @@ std::string serialize_document(const certificate_document& p)
     nlohmann::json out{{"code", p.code}, {"version", p.version}, {"language", p.language},
         {"school", p.school}, {"name", p.name}, {"text", p.text}, {"title", p.title},
         {"courses", nlohmann::json::array()}, {"date", base::to_iso8601(p.date)}, {"signer", p.signer},
-        {"signer_role", p.signer_role}};
+        {"signer_role", p.signer_role}, {"time_zone", p.time_zone}};
     for (const auto& c : p.courses)
         out["courses"].push_back({{"course_id", c.course_id}, {"title", c.title}, {"lessons", c.lessons}});
     if (p.exam)
@@ -33,6 +33,7 @@ certificate_document deserialize_document(std::string_view json)
     j.at("title").get_to(out.title);
     j.at("signer").get_to(out.signer);
     j.at("signer_role").get_to(out.signer_role);
+    out.time_zone = j.value("time_zone", "UTC");
     out.date = base::parse_iso8601(j.at("date").get<std::string>()).value();
     for (const auto& c : j.at("courses"))
         out.courses.push_back({c.at("course_id").get<std::int64_t>(), c.at("title").get<std::string>(),

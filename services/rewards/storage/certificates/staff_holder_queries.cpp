@@ -12,7 +12,8 @@ namespace {
 
 constexpr db::statement select_holders{"rewards.holders", R"(
     select c.*, d.courses, coalesce(i.paper ->> 'title', d.title) as title, e.email,
-      c.shared_at is not null as is_shared, shown.name
+      c.shared_at is not null as is_shared, shown.name, coalesce((i.paper ->> 'date')::timestamptz, c.earned_at) as completed_at,
+      coalesce(i.paper ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
     from (select certificate_id, design_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
         withdrawn_at, withdrawn_reason, name as typed_name from rewards.certificates) c
     join rewards.designs d using (design_id)

@@ -33,11 +33,13 @@ struct holder_row
     std::optional<base::time_point> issued_at{};
     std::optional<base::time_point> withdrawn_at{};
     std::optional<std::string> withdrawn_reason{};
+    base::time_point completed_at{}; // the document's date; before there is one, `earned_at`
+    std::string time_zone{};         // in which the day of `completed_at` is counted
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(holder_row, (),
     (certificate_id, design_id, courses, title, user_id, name, email, code, state, missing, version,
-        is_shared, earned_at, issued_at, withdrawn_at, withdrawn_reason))
+        is_shared, earned_at, issued_at, withdrawn_at, withdrawn_reason, completed_at, time_zone))
 
 // Members that are nullopt don't narrow the list.
 struct holder_filter

@@ -188,7 +188,8 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         panel["lesson"] = about.name();
         panel["kind"] = kind.name;
         panel["kind_word"] = word;
-        panel["sentence"] = explain_access(tr, l.t, l.at).sentence;
+        panel["sentence"] =
+            explain_access(tr, l.t, l.at, [&](base::time_point day) { return tr.format_day(day); }).sentence;
         panel["by_hand"] = manual_decision_reason(tr, decisions, l.t);
         panel["facts"] = lesson_details_builder(tr).build(l.t, explained->progress);
         panel["missing"] = unsolved_steps_json(about.id, explained->progress);

@@ -5,12 +5,14 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/people/student_account_permissions.hpp"
+#include "storage/accounts/profile.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/people/lesson_access_batches.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
+#include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -39,8 +41,10 @@ nlohmann::json student_json(const student_record& s)
     return out;
 }
 
-nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, const texts::localizer& tr)
+nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, const texts::localizer& tr,
+    const site::reader& student)
 {
+    const auto day = [&](base::time_point at) { return site::format_iso_date(at, student); };
     nlohmann::json out;
     out["course_id"] = c.course.id;
     out["title"] = c.course.name();
@@ -48,7 +52,7 @@ nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, 
     for_each_lesson(v, c, [&](const visible_lesson& l) {
         out["lessons"].push_back(
             {{"lesson_id", l.t.lesson.id}, {"title", l.t.lesson.title}, {"state", to_string(l.seen)},
-                {"stage", to_string(l.at)}, {"sentence", explain_access(tr, l.t, l.at).sentence}});
+                {"stage", to_string(l.at)}, {"sentence", explain_access(tr, l.t, l.at, day).sentence}});
     });
     return out;
 }
@@ -148,8 +152,11 @@ async::task<http::response> user_lessons_route(gateway& g, api_call& c)
     const auto requested_language = query.language();
     query.reject_unread_fields();
     student_record student;
+    site::reader student_reads;
     auto body = [&](db::transaction& tx) {
         student = require_student(tx, scope_of(c.staff), id);
+        if (const auto profile = load_profile(tx, id))
+            student_reads.time_zone = profile->time_zone;
         return load_scoped_student_view(tx, c.staff.rights, id);
     };
     const auto view = co_await g.db.snapshot(body);
@@ -158,7 +165,7 @@ async::task<http::response> user_lessons_route(gateway& g, api_call& c)
     nlohmann::json out;
     out["courses"] = nlohmann::json::array();
     for (const auto& course : view.courses)
-        out["courses"].push_back(lessons_json(view, course, tr));
+        out["courses"].push_back(lessons_json(view, course, tr, student_reads));
     co_return http::response::json(200, out);
 }
 
