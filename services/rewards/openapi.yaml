@@ -545,6 +545,17 @@ paths:
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`unclear_answer`: the answer in `field` has a `clarification`, and time is left. Change or clear it.'
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [error]
+                properties:
+                  error: {type: string, enum: [unclear_answer, idempotency_key_reused, limit_reached]}
+                  message: {type: string}
+                  field: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/certificate-designs:
@@ -660,7 +671,7 @@ paths:
               additionalProperties: false
               required: [picture]
               properties:
-                picture: {type: string, maxLength: 1000000, description: A JPEG or PNG in base64. Empty removes the signature.}
+                picture: {type: string, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64. Empty removes the signature."}
             example: {picture: ''}
       responses:
         '204': {description: Certificates that are issued from now on have it.}
@@ -893,7 +904,7 @@ paths:
                     description: '`forged` also stands for an edited certificate, and for a text that is no JWS.'
                   signed:
                     type: object
-                    description: What this version says. omitted for `forged` and `erased`.
+                    description: What this version says. Omitted for `forged`, and once the holder's account is deleted.
                     required: [code, version, name, title, date]
                     properties:
                       code: {type: string}
@@ -1734,6 +1745,8 @@ components:
         picked: {type: array, items: {type: integer}, description: My answer to a question with options.}
         text: {type: string, description: My answer to another question.}
         version: {type: integer, format: int64, description: '0: no answer yet.'}
+        is_case_sensitive: {type: boolean}
+        clarification: {type: string, description: 'What to ask the student if a number has no reading, or two. Otherwise empty.'}
     CertificateDesign:
       type: object
       required: [design_id, courses, exam_id, language, title, text, signer, signer_role, has_signature, is_sold, is_on, since, tells_earlier]
@@ -1782,6 +1795,8 @@ components:
         version: {type: integer}
         is_shared: {type: boolean, description: The holder has made the page public.}
         earned_at: {type: string, format: date-time}
+        completed_at: {type: string, format: date-time, description: 'The date on the document; before there is one, `earned_at`.'}
+        time_zone: {type: string, description: The zone of the holder in which that day is counted.}
         issued_at: {type: string, format: date-time, nullable: true}
         withdrawn_at: {type: string, format: date-time, nullable: true}
         withdrawn_reason: {type: string, nullable: true}
@@ -1860,6 +1875,10 @@ components:
         text: {type: string, description: 'An option; of `text` and `number` questions an accepted answer, which is always correct.'}
         is_right: {type: boolean}
         tolerance: {type: string, description: 'Of `number` questions: how far an answer may be off.'}
+    ExamOptionOrder:
+      type: string
+      enum: [shuffled, fixed, latin, cyrillic, digits]
+      description: The last three keep the order and label the options. By default, options are shuffled unless one refers to others.
     ExamQuestionWish:
       type: object
       required: [kind, text, options]
@@ -1868,6 +1887,8 @@ components:
         kind: {type: string, enum: [one, several, text, number]}
         text: {type: string, maxLength: 4000, description: Plain text with line breaks.}
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
+        option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
+        is_case_sensitive: {type: boolean, description: Of `text` questions.}
     ExamQuestion:
       type: object
       required: [question_id, kind, text, options, step_id]
@@ -1876,6 +1897,8 @@ components:
         kind: {type: string, enum: [one, several, text, number]}
         text: {type: string}
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
+        option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
+        is_case_sensitive: {type: boolean, description: Of `text` questions.}
         step_id: {type: integer, nullable: true, format: int64, description: The step on Stepik that it was taken from.}
     ExamDraft:
       type: object
@@ -1887,6 +1910,8 @@ components:
         kind: {type: string, enum: [one, several, text, number]}
         text: {type: string}
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
+        option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
+        is_case_sensitive: {type: boolean, description: Of `text` questions.}
         step_id: {type: integer, nullable: true, format: int64, description: The step on Stepik that it was taken from.}
         line: {type: integer, description: 'Of a text: where the question begins, from 1.'}
         lesson_id: {type: integer, format: int64, description: Of a step.}

@@ -102,6 +102,13 @@ async function withScript(context) {
   await page.emulateMedia({ colorScheme: 'light' });
   await checkPage(page, 'sitting');
 
+  // A number with two readings stops the submission.
+  await question(page, '7 / 2').getByRole('textbox').fill('3,500');
+  await press(page, 'Завершить экзамен');
+  await question(page, '7 / 2').locator('input:focus').waitFor();
+  await page.getByText('это 3500 или 3.5?').waitFor();
+  await takeScreenshot(page, 'unclear');
+
   // Submitting waits for the answer that is not saved yet.
   await context.setOffline(true);
   await question(page, '7 / 2').getByRole('textbox').fill('3.5');

@@ -74,7 +74,9 @@ async function fill() {
   await press('Сохранить');
   await waitToSee('Не отмечен верный вариант');
   await page.getByRole('checkbox', { name: 'Вариант 2' }).check();
+  await page.getByLabel('Порядок вариантов').selectOption('cyrillic');
   await press('Сохранить');
+  await waitToSee('Б) 3');
   await waitToSee('Вопросов в попытке: 7 из 7');
   console.log(address.split('/').pop());
 }

@@ -86,6 +86,42 @@ public:
 
 } // namespace
 
+TEST_CASE("a student is asked about an unclear number while there is time", "[meaning]")
+{
+    attempt_fixture h;
+    h.sql(
+        R"(update rewards.questions set kind = 'number', options = '[{"text": "10000", "is_right": true}]')");
+    const auto attempt = h.begin_attempt(h.anna);
+    CHECK(h.send_answer(h.anna, attempt, 0, "10 000")["clarification"] == "");
+    CHECK(h.send_answer(h.anna, attempt, 1, "10,000")["clarification"] ==
+          "Does “10,000” mean 10000 or 10? Enter one of these.");
+    CHECK(h.gateway.post(h.anna, attempt + "/hand-in", {}).headers.get("Location") == h.page + "#question-2");
+    CHECK(h.page_contains(h.anna, "mean 10000 or 10?"));
+    CHECK(h.call_api(h.anna, "POST", attempt + "/hand-in")["field"] == "answers/1");
+    h.set_time_left("-1");
+    CHECK(h.call_api(h.anna, "POST", attempt + "/hand-in")["right_count"] == 2);
+}
+
+TEST_CASE("a question's settings reach the student and the grading", "[meaning]")
+{
+    attempt_fixture h;
+    h.sql("delete from rewards.questions");
+    h.gateway.call(h.clara, "POST", "/v1" + h.page + "/imports", R"({"text": "Q{=x =y ~Neither A nor B}"})");
+    h.gateway.call(h.clara, "POST", "/v1" + h.page + "/questions",
+        R"({"kind": "text", "text": "R", "options": [{"text": "ABC"}], "is_case_sensitive": true})");
+    const auto attempt = h.begin_attempt(h.anna);
+    const auto drawn = h.call_api(h.anna, "GET", attempt)["questions"];
+    const bool is_text_first = drawn.at(0)["kind"] == "text";
+    CHECK(drawn.at(is_text_first ? 1 : 0)["options"] == nlohmann::json{"A) x", "B) y", "C) Neither A nor B"});
+    CHECK(h.page_contains(h.anna, "B) y"));
+    CHECK(h.page_contains(h.anna, "capitalization matters"));
+    h.send_answer(h.anna, attempt, is_text_first ? 0 : 1, "abc");
+    h.call_api(h.anna, "PUT", attempt + (is_text_first ? "/answers/1" : "/answers/0"),
+        R"({"version": 1, "picked": [1]})");
+    CHECK(h.call_api(h.anna, "POST", attempt + "/hand-in")["right_count"] == 1);
+    CHECK(h.query_value("select given::text from rewards.answers where is_right") == "[1]");
+}
+
 TEST_CASE("an exam is failed, bought again and passed, and no correct answer leaves the server")
 {
     attempt_fixture h;

@@ -1,4 +1,5 @@
 #include "domain/attempts/question_draw_and_grading.hpp"
+#include "domain/exams/typed_answer.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -33,6 +34,24 @@ TEST_CASE("each kind of question is graded as a teacher would")
         }
 }
 
+TEST_CASE("spellings of one answer are equal, and different answers are not")
+{
+    using readings = std::vector<std::string>;
+    CHECK(number_readings("10,000") == readings{"10", "10000"});
+    CHECK(number_readings("-1.500") == readings{"-1.5", "-1500"});
+    CHECK(number_readings("3.142") == readings{"3.142"});
+    for (const auto* text : {"0,125", ".125", "+0.1250"})
+        CHECK(number_readings(text) == readings{"0.125"});
+    for (const auto* text : {"1,234.5", "1.234,5", "1\u202F234,5", "1’234.50"})
+        CHECK(number_readings(text) == readings{"1234.5"});
+    for (const auto* text : {"1 2 3", "1,2,3", "12 34", "7/2", "5%", "+-5", ".", "1e999", ""})
+        CHECK(number_readings(text).empty());
+    CHECK_FALSE(is_same_number("18446744073709551615", "18446744073709551616", ""));
+    CHECK(is_same_text("“it’s”", "\"it's\"", true));
+    CHECK_FALSE(is_same_text("abc", "ABC", true));
+    CHECK_FALSE(is_same_text("Masse", "Maße", false));
+}
+
 TEST_CASE("a draw has no question twice, and any question and option can come first")
 {
     std::vector<question> all;
@@ -46,5 +65,8 @@ TEST_CASE("a draw has no question twice, and any question and option can come fi
         firsts.insert(drawn[0].text + drawn[0].options[0].text);
     }
     CHECK(firsts.size() == 8);
+    all[0].order = option_order::latin;
+    for (int seed = 0; seed < 20; ++seed)
+        CHECK(labelled_option(pick_random_questions({all[0]}, 1, std::to_string(seed))[0], 1) == "B) b");
     CHECK(pick_random_questions(all, 9, "").size() == 4);
 }

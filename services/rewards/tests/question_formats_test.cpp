@@ -17,7 +17,9 @@ std::string format_draft_summary(const question_draft& d)
     auto out = std::string(to_string(d.parsed.kind)) + " " + d.parsed.text;
     for (const auto& o : d.parsed.options)
         out += (o.is_right ? " =" : " ~") + o.text + (o.tolerance.empty() ? "" : "±" + o.tolerance);
-    return out;
+    if (d.parsed.order != option_order::shuffled)
+        out += " @" + std::string(to_string(d.parsed.order));
+    return out + (d.parsed.is_case_sensitive ? " @case" : "");
 }
 
 std::string format_draft_summary(std::string_view text)
@@ -95,6 +97,89 @@ TEST_CASE("pasted questions are read in whatever format they have")
               .value->invalid_questions_text() == "Question\tA\tB\tAnswer\n\"R, \"\"r\"\"\"\tx\ty\td\n");
 }
 
+TEST_CASE("options that refer to others keep their order and labels")
+{
+    for (const auto& [text, expected] : examples{
+             {"Q\nA. x\nB. y\nC. Both A and B\nANSWER: C", "lines | one Q ~x ~y =Both A and B @latin"},
+             {"Q\nа) x\nб) y\nв) верны а и б\nОтвет: в", "lines | one Q ~x ~y =верны а и б @cyrillic"},
+             {"Q\n1) x\n2) y\n3) 1, 2\nAnswer: 3", "lines | one Q ~x ~y =1, 2 @digits"},
+             {"Q{~x ~y =a y b son correctas}", "gift | one Q ~x ~y =a y b son correctas @latin"},
+             {"Q{~x =None of the above}", "gift | one Q ~x =None of the above @fixed"},
+             {"Q{~x =Усе перелічене}", "gift | one Q ~x =Усе перелічене @fixed"},
+             {"Q{~A. x =B. y}", "gift | one Q ~A. x =B. y @fixed"},
+             {"Q\\nA. p\\nB. q{~none ~A =A and B}", "gift | one Q\nA. p\nB. q ~none ~A =A and B"},
+             {"Q{=above ~a cat ~1.2}", "gift | one Q =above ~a cat ~1.2"},
+             {"Question;A;B;C;Answer\nQ;x;y;A or B;C", "table | one Q ~x ~y =A or B @latin"},
+             {"Q\nA. x\nC. y\nD. z\nE. A and C\nANSWER: E", "lines | 1! An option refers to "},
+         })
+        CHECK(format_draft_summary(text) == expected);
+}
+
+TEST_CASE("a GIFT question means what it means in Moodle, or is rejected")
+{
+    for (const auto& [text, expected] : examples{
+             {"She {=has ='s got ~have} a car.", "one She _____ a car. =has ='s got ~have"},
+             {"Q{~%100%a ~b}", "several Q =a ~b"},
+             {"Q{~%50%a ~%50%b ~%50%c}", "1! The weights of the c"},
+             {"::n::Q{a ~b ~=c}", "one Q ~a ~b =c"},
+             {"Q{\n=y\n~x = 5\n}", "1! An option or its fee"},
+             {"::n::I {1:SA:=am~='m} here", "1! Embedded answers (Cl"},
+             {R"(::n\:::It came {true} today)", "text It came _____ today =true"},
+             {"Q{=colo*r}", "1! In Moodle, * in an a"},
+             {R"(Q{=a\*b =%0%*})", "text Q =a*b"},
+             {"Q{#1.500:0.1 ~#no}", "number Q =1.5±0.1"},
+             {"Q{#=%0%5 =1..9}", "1! The correct range ov"},
+             {"The <b>wrong</b><br>caf&eacute;&#60;&no;{=<i>a</i> ~b}", "one The wrong\ncafé<&no; =a ~b"},
+             {"vector<int>, a<b or <b>?{=<br> ~<img>}", "one vector<int>, a<b or <b>? =<br> ~<img>"},
+             {"In bold: <b>a</b> <u>b</u> <s>c</s>{=x}", "text In bold: *a* _b_ ~~c~~ =x"},
+             {"[plain]<b>a</b>{=x}", "text <b>a</b> =x"},
+             {"[markdown]**Q** `<b>`{=> 0 ~x<sup>2n</sup>}", "one Q <b> => 0 ~x^(2n)"},
+             {"[html]<ol type='a' start=2><li><a href='https://a.org'>p</a></ol>{=x}",
+                 "text b. p (https://a.org) =x"},
+         })
+        CHECK(format_draft_summary(text) == "gift | " + std::string(expected));
+}
+
+TEST_CASE("formulas and images are rejected in every format, and prices and code are not")
+{
+    const auto reasons = [](const std::string& part) {
+        std::vector<std::string> out;
+        for (const auto& text : {"Q " + part + "{=a ~b}", "[html]Q{=a ~" + part + "}",
+                 "[markdown]Q " + part + "{T}", "[plain]Q " + part + "{T}",
+                 "Q\nA. a\nB. " + part + "\nANSWER: A", "Question\tAnswer\nQ " + part + "\ta"})
+            out.push_back(parse_questions(text).value->drafts.at(0).error.text);
+        return out;
+    };
+    for (const auto* part : {R"($$\frac\{x\}\{2\}$$)", R"(\(x\))", R"(\[x\])", "$x^2$", "![a](a.png)"})
+        for (const auto& reason : reasons(part))
+            CHECK_THAT(reason, Catch::Contains(part[0] == '!' ? "an image" : "a formula"));
+    for (const auto* part : {"$5-$6", "5$ or 6$", "$a.$b", "$$a + $$b", R"(`\(x\)`)"}) {
+        CAPTURE(part);
+        CHECK(reasons(part) == std::vector<std::string>(6));
+    }
+}
+
+TEST_CASE("pasted options and answers stay whole, or their question is rejected")
+{
+    for (const auto& [text, expected] : examples{
+             {"Q\n- [ ] none\n- [x] this:\n\n```py\nif a:\n\n  b\n```\n\n- [ ] z",
+                 "one Q ~none =this:\nif a:\n\n  b ~z"},
+             {"Q\n- [x]\n  ~~~\n  a\n  b\n  ~~~\n- [ ] ```c\nc\n```", "one Q =a\nb ~c"},
+             {"Q\n- p\n- q\n\n- [x] a\n  b\n- [ ] c [x]", "one Q\n- p\n- q =a\n  b ~c [x]"},
+             {"Q\n*a) x\nb) y\n\nmore\n\nc) z", "one Q =x ~y\nmore ~z"},
+             {"Q\n- [x] a\n- [ ] b\n\nmore\n\n- [ ] c", "1! It is unclear which "},
+             {"Q\n- [x] a\n- [ ] b\n\n```\nwhy\n```", "1! It is unclear which "},
+             {"Q\nA. x\nB. y\nC.z\nANSWER: A", "1! It is unclear which "},
+             {"Q\nA. plus (+)\nB. star (*)\nANSWER: A", "one Q =plus (+) ~star (*)"},
+             {"Q\nAnswer: 1 2 3", "text Q =1 2 3"},
+             {"Q\nAnswer: 0101", "text Q =0101"},
+             {"Q\nAnswer: 10 000", "number Q =10 000"},
+             {"Q\nAnswer: 100 200", "1! “{answer}” could"},
+             {"Q\nAnswer: 10,000", "1! Does “{answer}” "},
+         })
+        CHECK(format_draft_summary(text) == "lines | " + std::string(expected));
+}
+
 TEST_CASE("a question is added once, and an exam has a limit")
 {
     auto drafts = parse_questions("Q{=a ~b}\n\nQ{~b =a}\n\nQ{~a =b}\n\nQ{=a ~c}\n\nR{T}").value->drafts;
@@ -128,6 +213,17 @@ TEST_CASE("a Stepik step is converted to a question, or rejected with a reason")
             {R"({"name":"number","text":"Q<img alt=\">\" src=x>","source":{"options":[{"answer":"1"}]}})",
                 "0! This question contai"},
             {R"({"name":"number","text":"Q","source":7})", "0! The correct answer i"},
+            {R"({"name":"string","text":"Q","source":{"pattern":"A","case_sensitive":true}})",
+                "text Q =A @case"},
+            {R"({"name":"string","text":"Q","source":{"pattern":"A","is_text_disabled":true}})",
+                "0! This step is answere"},
+            {R"({"name":"string","text":"<span class='math-tex'>x</span>","source":{"pattern":"A"}})",
+                "0! This question contai"},
+            {R"({"name":"string","text":"<code>$x$</code>","source":{"pattern":"A"}})", "text $x$ =A"},
+            {R"({"name":"number","text":"Q","source":{"options":[{"answer":"1,500"}]}})", "number Q =1.5"},
+            {R"({"name":"choice","text":"Q","source":{"preserve_order":true,
+                  "options":[{"is_correct":true,"text":"x"},{"text":"y"}]}})",
+                "one Q =x ~y @fixed"},
             {"", "0! Stepik did not retur"},
         })
         CHECK(format_draft_summary(step_to_question_draft(1, block)) == expected);

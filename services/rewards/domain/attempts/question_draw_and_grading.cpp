@@ -1,31 +1,17 @@
 #include "domain/attempts/question_draw_and_grading.hpp"
 
-#include "coursegate/input/text_cleanup.hpp"
+#include "domain/exams/question_validation.hpp"
+#include "domain/exams/typed_answer.hpp"
+
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <limits>
 #include <random>
 #include <utility>
 
 namespace coursegate::rewards {
-namespace {
-
-bool is_within_tolerance(const option& right, double given)
-{
-    const auto value = parse_decimal(right.text);
-    if (!value)
-        return false;
-    const double tolerance = parse_decimal(right.tolerance).value_or(0);
-    // In binary, 3.15 is a little further than 0.01 from 3.14.
-    const double rounding =
-        4 * std::numeric_limits<double>::epsilon() * std::max(std::abs(*value), tolerance);
-    return std::abs(given - *value) <= (tolerance > 0 ? tolerance + rounding : 0);
-}
-
-} // namespace
 
 student_answer validate_answer(const question& to, student_answer sent)
 {
@@ -46,20 +32,28 @@ student_answer validate_answer(const question& to, student_answer sent)
     return sent;
 }
 
+input::error_message clarifying_question(const question& to, const student_answer& given)
+{
+    if (to.kind != question_kind::number || given.empty())
+        return {};
+    if (!parse_decimal(given.text))
+        return error_message(texts::say(
+            "This is not a number. Enter one like 1500 or 0.25, without units, or clear the field."));
+    return ambiguous_number_error(given.text);
+}
+
 bool is_correct_answer(const question& to, const student_answer& given)
 {
     if (given.empty())
         return false;
-    if (to.kind == question_kind::text) {
-        const auto entered = input::fold_for_comparison(given.text);
-        return std::ranges::any_of(
-            to.options, [&](const option& o) { return input::fold_for_comparison(o.text) == entered; });
-    }
-    if (to.kind == question_kind::number) {
-        const auto entered = parse_decimal(given.text);
-        return entered && std::ranges::any_of(
-                              to.options, [&](const option& o) { return is_within_tolerance(o, *entered); });
-    }
+    if (to.kind == question_kind::text)
+        return std::ranges::any_of(to.options,
+            [&](const option& o) { return is_same_text(given.text, o.text, to.is_case_sensitive); });
+    if (to.kind == question_kind::number)
+        return std::ranges::any_of(number_readings(given.text), [&](const auto& reading) {
+            return std::ranges::any_of(
+                to.options, [&](const option& o) { return is_same_number(reading, o.text, o.tolerance); });
+        });
     std::vector<std::int64_t> right;
     for (std::size_t i = 0; i < to.options.size(); ++i)
         if (to.options[i].is_right)
@@ -77,7 +71,7 @@ std::vector<question> pick_random_questions(
     std::shuffle(all.begin(), all.end(), random);
     all.resize(std::min(limit, all.size()));
     for (auto& q : all)
-        if (q.is_multiple_choice())
+        if (q.is_multiple_choice() && q.order == option_order::shuffled)
             std::shuffle(q.options.begin(), q.options.end(), random);
     return all;
 }

@@ -3,6 +3,8 @@
 
 #include "domain/exams/question.hpp"
 
+#include "coursegate/input/error_message.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -25,8 +27,12 @@ struct student_answer
 // The answer as it is stored. Throws request_error naming "picked" or "text" if the question can't have this answer.
 student_answer validate_answer(const question& to, student_answer sent);
 
-// `several` needs all correct options and no other. `text` ignores case, repeated spaces, and the dots of ё. `number`
-// takes a comma for a point, and the tolerance includes its ends.
+// What to ask a student whose number has no reading, or two. Empty for any other answer. It does not depend on the
+// correct answer, so it gives nothing away.
+input::error_message clarifying_question(const question& to, const student_answer& given);
+
+// `several` needs all correct options and no other. If a number still has two readings, because the time ran out,
+// either counts.
 bool is_correct_answer(const question& to, const student_answer& given);
 
 // Rounded down, so that the percent reaches a passing score exactly when the attempt is passed. `of` > 0.
@@ -40,7 +46,7 @@ constexpr int correct_answers_needed(int pass_percent, int of)
     return (pass_percent * of + 99) / 100;
 }
 
-// Up to `limit` of the questions, in random order and with shuffled options. The same seed gives the same draw.
+// Up to `limit` of the questions, in random order, with options in their `order`. The same seed gives the same draw.
 std::vector<question> pick_random_questions(
     std::vector<question> all, std::size_t limit, const std::string& seed);
 

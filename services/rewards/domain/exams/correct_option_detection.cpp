@@ -77,6 +77,17 @@ std::vector<std::size_t> match_by_text(std::string_view answer, const std::vecto
     return {};
 }
 
+// "100 200" and "192.168.100.200". In "100 000" and "1 500" the groups are plainly those of one number.
+bool may_be_number_list(std::string_view answer)
+{
+    return std::ranges::any_of(std::array{" ", ",", "."}, [&](std::string_view separator) {
+        const auto groups = split(trimmed(answer), separator);
+        return groups.size() > (separator == " " ? 1U : 2U) && std::ranges::all_of(groups, [](auto group) {
+            return !group.starts_with('0') && consume_digits(group).size() == 3 && group.empty();
+        });
+    });
+}
+
 } // namespace
 
 std::optional<std::size_t> option_letter_index(std::string_view letter)
@@ -154,6 +165,11 @@ void set_short_answer(question_draft& d, std::string_view answer)
 {
     const auto parts = split(answer, " | ");
     set_accepted_answers(d.parsed, {parts.begin(), parts.end()});
+    if (d.parsed.kind == question_kind::number && may_be_number_list(answer))
+        d.reject(
+            {std::string(texts::say(
+                 "“{answer}” could be one number or several. Remove the separators, or create a short-answer question.")),
+                {{"answer", std::string(answer)}}});
 }
 
 } // namespace coursegate::rewards

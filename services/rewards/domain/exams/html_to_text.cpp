@@ -2,69 +2,101 @@
 
 #include "domain/exams/question_validation.hpp"
 #include "domain/exams/string_utils.hpp"
+#include "domain/exams/unsupported_content.hpp"
 
 #include "coursegate/base/text.hpp"
-#include "coursegate/texts/catalogue.hpp"
+#include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/html_entity.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
-#include <cstdint>
+#include <map>
+#include <set>
 #include <utility>
 
 namespace coursegate::rewards {
 namespace {
 
-// Those that editors write. Another entity stays as it is, where the author sees it.
-constexpr auto named_entities = std::to_array<std::pair<std::string_view, std::string_view>>({{"amp", "&"},
-    {"lt", "<"}, {"gt", ">"}, {"quot", "\""}, {"apos", "'"}, {"nbsp", " "}, {"laquo", "«"}, {"raquo", "»"},
-    {"ldquo", "“"}, {"rdquo", "”"}, {"lsquo", "‘"}, {"rsquo", "’"}, {"mdash", "—"}, {"ndash", "–"},
-    {"minus", "−"}, {"hellip", "…"}, {"times", "×"}, {"divide", "÷"}, {"middot", "·"}, {"deg", "°"},
-    {"plusmn", "±"}, {"le", "≤"}, {"ge", "≥"}, {"ne", "≠"}, {"rarr", "→"}, {"larr", "←"}, {"pi", "π"}});
+constexpr std::string_view block_tags =
+    " p div pre li ul ol dl dt dd tr table caption blockquote center h1 h2 h3 h4 h5 h6 hr ";
+constexpr std::string_view media_tags = " img svg canvas iframe video audio object embed ";
+constexpr std::string_view inline_tags =
+    " a abbr b big cite code del em font i ins kbd mark math q s samp small span strike strong sub sup tbody td tex th thead tt u var ";
 
-std::string encode_utf8(std::uint32_t c)
-{
-    if (c < 0x80)
-        return {static_cast<char>(c)};
-    const int more = c < 0x800 ? 1 : c < 0x10000 ? 2 : 3;
-    std::string out{static_cast<char>((0xFF80U >> more) | (c >> (6 * more)))};
-    for (int n = more - 1; n >= 0; --n)
-        out += static_cast<char>(0x80 | ((c >> (6 * n)) & 0x3F));
-    return out;
-}
-
-// The character of the entity between & and ;. Empty if it is none.
+// The characters of the entity between & and ;. Empty if it is none.
 std::string decode_entity(std::string_view name)
 {
-    for (const auto& [known, character] : named_entities)
-        if (name == known)
-            return std::string(character);
-    if (!consume_prefix(name, "#"))
-        return {};
-    const int base = consume_prefix(name, "x") || consume_prefix(name, "X") ? 16 : 10;
-    std::uint32_t c = 0;
-    const auto* end = std::from_chars(name.data(), name.data() + name.size(), c, base).ptr;
-    const bool is_character = c > 0 && c <= 0x10FFFF && (c < 0xD800 || c > 0xDFFF);
-    return end == name.data() + name.size() && is_character ? encode_utf8(c) : "";
+    return name == "nbsp" || name == "#160" ? " " : site::decode_html_entity(name);
 }
+
+// Up to the first space. Empty if the tag has no such attribute.
+std::string_view attribute_value(std::string_view tag, const std::string& name)
+{
+    const auto at = tag.find(" " + name + "=");
+    const auto value = at == tag.npos ? "" : base::trimmed(tag.substr(at + name.size() + 2), "\"'");
+    return value.substr(0, value.find_first_of("\"' >"));
+}
+
+// An open <ul> or <ol>. Options may name its items, so they keep their numbers and letters.
+struct html_list
+{
+    char type = 0; // as the attribute of <ol>; 0: bullets
+    unsigned next = 1;
+
+    explicit html_list(std::string_view ordered_tag = {})
+    {
+        if (ordered_tag.empty())
+            return;
+        const auto named = attribute_value(ordered_tag, "type");
+        type = !named.empty()                                    ? named[0]
+               : contains_any(ordered_tag, {"-alpha", "-latin"}) ? 'a'
+               : contains_any(ordered_tag, {"-roman"})           ? 'I'
+                                                                 : '1';
+        const auto start = attribute_value(ordered_tag, "start");
+        std::from_chars(start.data(), start.data() + start.size(), next);
+    }
+
+    std::string next_marker()
+    {
+        constexpr std::array roman{"I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X"};
+        const unsigned index = next++ - 1;
+        auto label = std::to_string(index + 1);
+        if (base::to_lower(type) == 'a' && index < max_options)
+            label = option_label(option_order::latin, index);
+        else if (base::to_lower(type) == 'i' && index < roman.size())
+            label = roman[index];
+        return type == 0 ? "• " : (type >= 'a' ? base::to_lower(label) : label) + ". ";
+    }
+};
 
 bool is_tag_in_list(std::string_view names, const std::string& name)
 {
     return names.find(" " + name + " ") != names.npos;
 }
 
+std::string tag_name(std::string_view after_bracket)
+{
+    const auto start = after_bracket.substr(0, 16);
+    return base::to_lower(start.substr(0, start.find_first_of(" \t\r\n/>")));
+}
+
 class html_reader
 {
 public:
-    explicit html_reader(std::string_view html) : rest_(html)
+    html_reader(std::string_view html, html_rules rules) : rest_(html), rules_(rules)
     {
+        for (auto at = html.find("</"); at != html.npos; at = html.find("</", at + 2))
+            closed_tags_.insert(tag_name(html.substr(at + 2)));
         while (!rest_.empty())
             if (!consume_tag() && !consume_entity())
                 consume_byte();
     }
 
     std::string text;
-    bool has_image = false;
+    std::string prose; // the text outside code
+    input::error_message error;
 
 private:
     void skip_past(std::string_view end)
@@ -75,7 +107,7 @@ private:
 
     bool consume_tag()
     {
-        if (rest_.starts_with("<!--")) {
+        if (rest_.starts_with("<!--") && (!rules_.is_typed || !closed_tags_.empty())) {
             skip_past("-->");
             return true;
         }
@@ -85,49 +117,101 @@ private:
         const bool is_end = consume_prefix(inside, "/");
         if (inside.empty() || base::to_lower(inside[0]) < 'a' || base::to_lower(inside[0]) > 'z')
             return false;
-        const auto name = base::to_lower(inside.substr(0, inside.find_first_of(" \t\r\n/>")));
+        const auto name = tag_name(inside);
+        if (rules_.is_typed && !is_typed_markup(name))
+            return false;
+        const auto start = rest_;
         for (char quote = 0; !rest_.empty() && (quote != 0 || rest_[0] != '>'); rest_.remove_prefix(1))
             if (rest_[0] == '"')
                 quote = quote == 0 ? '"' : 0;
         consume_prefix(rest_, ">");
-        append_text_for_tag(name, is_end);
+        const auto tag = start.substr(0, start.size() - rest_.size());
+        if (name == "br" || (is_tag_in_list(block_tags, name) && !text.ends_with('\n')))
+            text += '\n';
+        if (name == "pre")
+            is_preformatted_ = !is_end;
+        if (name == "pre" || name == "code")
+            is_code_ = !is_end;
+        if (is_end)
+            close_element(name);
+        else
+            open_element(name, tag);
         return true;
     }
 
-    void append_text_for_tag(const std::string& name, bool is_end)
+    // A tag that is never closed is the subject of the question: "What does <b> do?"
+    bool is_typed_markup(const std::string& name) const
     {
-        if (is_tag_in_list(" p div pre li ul ol tr table blockquote h1 h2 h3 h4 h5 h6 hr ", name) &&
-            !text.ends_with('\n'))
-            text += '\n';
-        has_image = has_image || is_tag_in_list(" img svg iframe video audio object embed ", name);
-        if (name == "br")
-            text += '\n';
-        if (name == "pre")
-            is_code_ = !is_end;
-        if (name == "sup" || name == "sub") {
-            if (!is_end) {
-                text += name == "sup" ? "^" : "_";
-                index_at_ = text.size();
-            }
-            else if (const auto at = std::exchange(index_at_, text.npos);
-                at != text.npos && text.find_first_of("+-*/ ", at + 1) != text.npos)
-                text.insert(at, "(").append(")"); // 2^(n-1)
+        if (name == "br" || name == "hr" || (name == "p" && (text.empty() || !text.ends_with(' '))) ||
+            (name == "li" && !lists_.empty()))
+            return true;
+        if (is_tag_in_list(media_tags, name))
+            return closed_tags_.contains(name) || rest_.substr(name.size() + 1).starts_with(' ');
+        return closed_tags_.contains(name) &&
+               (is_tag_in_list(block_tags, name) || is_tag_in_list(inline_tags, name));
+    }
+
+    // What stands on both sides of an element whose look has a meaning.
+    std::string style_mark(const std::string& name, std::string_view tag) const
+    {
+        if (name == "u" || (name == "span" && contains_any(tag, {"underline"})))
+            return "_";
+        if (is_tag_in_list(" s del strike ", name) || contains_any(tag, {"line-through"}))
+            return "~~";
+        const bool is_emphasis =
+            is_tag_in_list(" b strong i em mark ", name) ||
+            (is_tag_in_list(" span font ", name) && contains_any(tag, {"color", "bold", "italic"}));
+        return name == "q" ? "\"" : is_emphasis && rules_.marks_emphasis ? "*" : "";
+    }
+
+    void open_element(const std::string& name, std::string_view tag)
+    {
+        const auto link = attribute_value(tag, "href");
+        if (name == "math" || name == "tex" ||
+            contains_any(tag, {"math-tex", "math/tex", "katex", "overline"}))
+            error = formula_error();
+        else if (is_tag_in_list(media_tags, name) || link.starts_with("@@") || link.starts_with("/media/"))
+            error = media_error();
+        else if (name == "sup" || name == "sub") {
+            text += name == "sup" ? "^" : "_";
+            index_at_ = text.size();
         }
-        if (is_end)
-            return;
-        if (name == "ol" || name == "ul")
-            item_number_ = name == "ol" ? 1 : 0;
+        else if (name == "ol" || name == "ul")
+            lists_.emplace_back(name == "ol" ? tag : "");
         else if (name == "li")
-            text += item_number_ > 0 ? std::to_string(item_number_++) + ". " : "• ";
-        else if ((name == "td" || name == "th") && !text.ends_with('\n'))
-            text += " | ";
+            text += lists_.empty() ? "• " : lists_.back().next_marker();
+        else if (name == "tr")
+            is_first_cell_ = true;
+        else if (name == "td" || name == "th")
+            text += std::exchange(is_first_cell_, false) ? "" : " | ";
         else if (name == "script" || name == "style")
             skip_past("</" + name + ">");
+        else if (link.starts_with("http") && !rest_.starts_with(link))
+            endings_[name].push_back(" (" + html_reader(link, {.is_typed = true}).text + ")");
+        else
+            text += endings_[name].emplace_back(style_mark(name, tag));
+    }
+
+    void close_element(const std::string& name)
+    {
+        if ((name == "sup" || name == "sub") && index_at_ != text.npos) {
+            const auto at = std::exchange(index_at_, text.npos);
+            auto index = std::string_view(text).substr(at);
+            if (text.find_first_of("+-*/ ", at + 1) != text.npos ||
+                (!consume_digits(index).empty() && !index.empty()))
+                text.insert(at, "(").append(")"); // 2^(n-1), 2^(2n)
+        }
+        else if ((name == "ol" || name == "ul") && !lists_.empty())
+            lists_.pop_back();
+        else if (auto& open = endings_[name]; !open.empty()) {
+            text += open.back();
+            open.pop_back();
+        }
     }
 
     bool consume_entity()
     {
-        const auto end = rest_.substr(0, 12).find(';');
+        const auto end = rest_.substr(0, 34).find(';');
         const auto found =
             rest_[0] == '&' && end != rest_.npos ? decode_entity(rest_.substr(1, end - 1)) : "";
         if (!found.empty())
@@ -144,7 +228,10 @@ private:
         }
         const char c = rest_[0];
         rest_.remove_prefix(1);
-        if (is_code_ || std::string_view(" \t\r\n").find(c) == std::string_view::npos)
+        if (!is_code_)
+            prose += c;
+        if (is_preformatted_ || rules_.is_typed ||
+            std::string_view(" \t\r\n").find(c) == std::string_view::npos)
             text += c;
         else if (!text.ends_with(' ') && !text.ends_with('\n'))
             text += ' ';
@@ -152,18 +239,29 @@ private:
 
     std::string_view rest_;
     bool is_code_ = false;
-    int item_number_ = 0;                      // 0: the list has bullets
+    bool is_preformatted_ = false;
+    bool is_first_cell_ = true;
+    html_rules rules_;
+    std::set<std::string> closed_tags_;
+    std::vector<html_list> lists_;
+    std::map<std::string, std::vector<std::string>> endings_; // by name, what follows each open element
     std::size_t index_at_ = std::string::npos; // where the open <sup> or <sub> begins in `text`
 };
 
 } // namespace
 
-std::string html_to_text(std::string_view html, input::error_message& error)
+bool mentions_emphasis(std::string_view html)
 {
-    const html_reader read(html);
-    if (read.has_image)
-        error =
-            error_message(texts::say("This question contains an image or a video. Exams support text only."));
+    return contains_any(input::fold_for_comparison(html_reader(html, {}).text),
+        {"bold", "italic", "highlight", "emphasi", "marked", "stress", "in red", "выделен", "жирн", "курсив",
+            "ударен", "красным", "виділен", "наголос"});
+}
+
+std::string html_to_text(std::string_view html, input::error_message& error, html_rules rules)
+{
+    const html_reader read(html, rules);
+    if (error.empty())
+        error = read.error.empty() ? find_unsupported_content(read.prose) : read.error;
     return normalize_text(read.text);
 }
 

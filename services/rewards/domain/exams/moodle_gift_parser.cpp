@@ -1,7 +1,10 @@
 #include "domain/exams/moodle_gift_parser.hpp"
 
 #include "domain/exams/html_to_text.hpp"
+#include "domain/exams/moodle_text.hpp"
+#include "domain/exams/option_references.hpp"
 #include "domain/exams/string_utils.hpp"
+#include "domain/exams/typed_answer.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -9,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 
 namespace coursegate::rewards {
 namespace {
@@ -51,19 +55,19 @@ struct gift_answer
     bool is_tilde = false;
 };
 
-// "=right#feedback ~wrong ~%50%half". Text before the first sign is a correct answer.
-std::vector<gift_answer> parse_gift_answers(std::string_view inside)
+// "=right#feedback ~wrong ~%50%half". Text before the first sign is correct, unless there are options.
+std::vector<gift_answer> parse_gift_answers(std::string_view inside, bool is_numeric = false)
 {
     std::vector<gift_answer> out;
+    const bool has_options = find_unescaped(inside, "~") != inside.npos && !is_numeric;
     while (!inside.empty() && out.size() < max_options_read) {
         gift_answer a;
         a.is_tilde = consume_prefix(inside, "~");
-        if (!a.is_tilde)
-            consume_prefix(inside, "=");
+        const bool is_right = !a.is_tilde && (consume_prefix(inside, "=") || !has_options);
         const auto end = std::min(find_unescaped(inside, "=~"), inside.size());
         a.text = strip_feedback(inside.substr(0, end));
         inside.remove_prefix(end);
-        a.percent = a.is_tilde ? 0 : 100;
+        a.percent = is_right ? 100 : 0;
         if (const auto close = a.text.find('%', 1); a.text.starts_with('%') && close != a.text.npos)
             if (const auto percent = parse_decimal(a.text.substr(1, close - 1))) {
                 a.percent = *percent;
@@ -74,23 +78,78 @@ std::vector<gift_answer> parse_gift_answers(std::string_view inside)
     return out;
 }
 
-std::string format_rounded_decimal(double value)
+std::string format_rounded_decimal(double value, int precision)
 {
     std::array<char, 32> digits{};
     return {digits.data(),
-        std::to_chars(digits.begin(), digits.end(), value, std::chars_format::general, 12).ptr};
+        std::to_chars(digits.begin(), digits.end(), value, std::chars_format::general, precision).ptr};
+}
+
+// In GIFT a point is always a decimal point, also in 1.500.
+std::string gift_number(std::string_view text)
+{
+    const auto readings = number_readings(text);
+    return readings.size() > 1 && contains_any(text, {"."}) ? readings[0] : std::string(text);
 }
 
 // "3.14", "3.14:0.01" or "1..5".
 option parse_numeric_answer(std::string_view text)
 {
-    if (const auto ends = split(text, ".."); ends.size() == 2)
+    if (const auto ends = split(text, ".."); ends.size() == 2) {
+        for (const auto end : ends)
+            if (number_readings(gift_number(end)).size() > 1)
+                return {std::string(end), true}; // validate_question() asks which number it is
         if (const auto low = parse_decimal(ends[0]), high = parse_decimal(ends[1]); low && high)
-            return {
-                format_rounded_decimal((*low + *high) / 2), true, format_rounded_decimal((*high - *low) / 2)};
+            return {format_rounded_decimal((*low + *high) / 2, 15), true,
+                format_rounded_decimal((*high - *low) / 2, 12)};
+    }
     const auto colon = text.find(':');
-    return {std::string(text.substr(0, colon)), true,
-        colon == text.npos ? "" : std::string(text.substr(colon + 1))};
+    return {gift_number(text.substr(0, colon)), true,
+        colon == text.npos ? "" : gift_number(text.substr(colon + 1))};
+}
+
+bool ranges_overlap(const option& a, const option& b)
+{
+    const auto x = parse_decimal(a.text), y = parse_decimal(b.text);
+    return x && y &&
+           std::abs(*x - *y) <
+               parse_decimal(a.tolerance).value_or(0) + parse_decimal(b.tolerance).value_or(0);
+}
+
+// "1:SHORTANSWER:=a" and ":MC:a~=b" belong to another format of Moodle.
+bool is_cloze_gap(std::string_view inside)
+{
+    consume_digits(inside);
+    const auto end = inside.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_", 1);
+    return inside.starts_with(':') && end > 2 && end != inside.npos && inside[end] == ':';
+}
+
+// Where each option has its own line, the = in "~x = 5" is not meant to begin the correct option "5".
+bool has_stray_equals_sign(std::string_view inside)
+{
+    int options = 0;
+    bool has_stray = false;
+    for (auto line : split(inside, "\n")) {
+        line = trimmed(line);
+        options += consume_prefix(line, "~=") || consume_prefix(line, "~") || consume_prefix(line, "=");
+        if (find_unescaped(line, "~") != line.npos)
+            return false;
+        has_stray = has_stray || find_unescaped(line, "=") != line.npos;
+    }
+    return has_stray && options > 1 && find_unescaped(inside, "~") != inside.npos;
+}
+
+// Removes "::name::", and returns the name.
+std::string_view consume_question_name(std::string_view& text)
+{
+    auto end = find_unescaped(text, ":", 2);
+    while (end != text.npos && text.substr(end, 2) != "::")
+        end = find_unescaped(text, ":", end + 1);
+    if (!text.starts_with("::") || end == text.npos)
+        return {};
+    const auto name = text.substr(2, end - 2);
+    text = trimmed(text.substr(end + 2));
+    return name;
 }
 
 class gift_question_parser
@@ -100,12 +159,9 @@ public:
 
     void parse_gift_question(std::string_view text)
     {
-        std::string_view name;
-        if (const auto end = text.find("::", 2); text.starts_with("::") && end != text.npos) {
-            name = text.substr(2, end - 2);
-            text = trimmed(text.substr(end + 2));
-        }
-        is_html_ = text.starts_with("[html]");
+        const auto name = consume_question_name(text);
+        format_ = consume_text_format(text);
+        marks_emphasis_ = mentions_emphasis(text);
         const auto open = find_unescaped(text, "{");
         const auto close = find_unescaped(text, "}", open);
         const auto before = text.substr(0, open);
@@ -114,6 +170,8 @@ public:
         draft_.parsed.text =
             to_plain_text(trimmed(after).empty() ? std::string(trimmed(before).empty() ? name : before)
                                                  : std::string(before) + "_____" + std::string(after));
+        if (!draft_.error.empty()) // the braces may be those of a formula
+            return;
         if (open == text.npos)
             draft_.error = error_message(say("The answers in curly braces are missing."));
         else if (close == text.npos)
@@ -123,64 +181,104 @@ public:
                 say("There is more than one pair of braces. Separate questions with a blank line, and escape "
                     "braces in the text with a backslash."));
         else
-            read_answers(trimmed(text.substr(open + 1, close - open - 1)));
+            read_answers(trimmed(text.substr(open + 1, close - open - 1)), !trimmed(after).empty());
     }
 
 private:
     std::string to_plain_text(std::string_view text)
     {
         text = trimmed(text);
-        bool is_html = is_html_;
-        for (const std::string_view format : {"[html]", "[markdown]", "[plain]", "[moodle]"})
-            if (consume_prefix(text, format))
-                is_html = format == "[html]";
-        return is_html ? html_to_text(unescape(text), draft_.error) : unescape(text);
+        const auto format = consume_text_format(text, format_);
+        return moodle_to_text(unescape(text), format, marks_emphasis_, draft_);
     }
 
-    void read_answers(std::string_view inside)
+    void reject(std::string_view reason) { draft_.reject(error_message(reason)); }
+
+    void read_answers(std::string_view inside, bool is_gap)
     {
         inside = trimmed(inside.substr(0, inside.find("####"))); // feedback on the whole question
         const auto word = base::to_lower(strip_feedback(inside));
         const bool is_true = word == "t" || word == "true";
+        const bool is_missing_word = is_gap && word == strip_feedback(inside); // "A dream came {true} today."
         if (inside.empty())
-            draft_.error =
-                error_message(say("Essay questions are not supported. Exams are graded automatically."));
-        else if (is_true || word == "f" || word == "false")
+            reject(say("Essay questions are not supported. Exams are graded automatically."));
+        else if (is_cloze_gap(inside))
+            reject(say("Embedded answers (Cloze) are not supported. Rewrite the gap in the GIFT format."));
+        else if ((is_true || word == "f" || word == "false") && !is_missing_word)
             draft_.parsed.options = {{labels_.yes, is_true}, {labels_.no, !is_true}};
-        else if (consume_prefix(inside, "#")) {
-            draft_.parsed.kind = question_kind::number;
-            for (const auto& a : parse_gift_answers(trimmed(inside)))
-                if (a.percent >= 100)
-                    draft_.parsed.options.push_back(parse_numeric_answer(a.text));
-        }
-        else
+        else if (consume_prefix(inside, "#"))
+            read_numbers(parse_gift_answers(trimmed(inside), true));
+        else if (has_stray_equals_sign(inside))
+            reject(say(
+                "An option or its feedback contains “=”, which starts another correct option. Put a backslash before it."));
+        else if (find_unescaped(inside, "~") != inside.npos)
             read_options(parse_gift_answers(inside));
+        else
+            read_short_answers(parse_gift_answers(inside));
+    }
+
+    // Moodle takes the first answer that fits, so an earlier one can cut a hole into a correct range.
+    void read_numbers(const std::vector<gift_answer>& answers)
+    {
+        draft_.parsed.kind = question_kind::number;
+        std::vector<option> wrong;
+        for (const auto& a : answers) {
+            const auto number = parse_numeric_answer(a.text);
+            if (a.percent >= 100 &&
+                std::ranges::any_of(wrong, [&](const auto& o) { return ranges_overlap(o, number); }))
+                reject(say("The correct range overlaps an earlier answer that earns fewer points."));
+            (a.percent >= 100 ? draft_.parsed.options : wrong).push_back(number);
+        }
     }
 
     void read_options(const std::vector<gift_answer>& answers)
     {
         auto& q = draft_.parsed;
-        if (std::ranges::any_of(answers, &gift_answer::is_tilde)) {
-            const bool has_whole =
-                std::ranges::any_of(answers, [](const auto& a) { return a.percent >= 100; });
-            for (const auto& a : answers)
-                q.options.push_back({to_plain_text(a.text), has_whole ? a.percent >= 100 : a.percent > 0});
-            if (std::ranges::count(q.options, true, &option::is_right) > 1)
-                q.kind = question_kind::several;
-            return;
+        const auto whole = std::ranges::count_if(answers, [](const auto& a) { return a.percent >= 100; });
+        double total = 0;
+        for (const auto& a : answers) {
+            total += std::max(a.percent, 0.0);
+            if (!a.text.empty()) // "~=a" begins with an empty option
+                q.options.push_back({to_plain_text(a.text), whole > 0 ? a.percent >= 100 : a.percent > 0});
         }
-        q.kind = question_kind::text;
+        if (whole == 0 || (whole == 1 && std::ranges::all_of(answers, &gift_answer::is_tilde)))
+            q.kind = question_kind::several;
+        constexpr double rounding = 4; // six times 16%
+        if (whole == 0 && total > 0 && std::abs(total - 100) > rounding)
+            reject(say("The weights of the correct options must add up to 100%."));
+        keep_option_references(draft_);
+    }
+
+    void read_short_answers(const std::vector<gift_answer>& answers)
+    {
+        draft_.parsed.kind = question_kind::text;
+        if (answers.size() > 1 &&
+            std::ranges::all_of(answers, [](const auto& a) { return contains_any(a.text, {"->"}); }))
+            reject(say("Matching questions are not supported."));
         for (const auto& a : answers)
             if (a.percent >= 100)
-                q.options.push_back({unescape(a.text), true});
-        if (answers.size() > 1 &&
-            std::ranges::all_of(answers, [](const auto& a) { return a.text.find("->") != a.text.npos; }))
-            draft_.error = error_message(say("Matching questions are not supported."));
+                draft_.parsed.options.push_back({read_short_answer(a.text), true});
+    }
+
+    std::string read_short_answer(std::string_view text)
+    {
+        consume_text_format(text);
+        std::string out;
+        for (const char c : unescape(text)) {
+            if (c == '*' && out.ends_with('\\'))
+                out.pop_back();
+            else if (c == '*')
+                reject(say(
+                    "In Moodle, * in an answer matches any text. List the accepted answers, or put a backslash before a literal asterisk."));
+            out += c;
+        }
+        return out;
     }
 
     question_draft& draft_;
     const true_false_labels& labels_;
-    bool is_html_ = false;
+    std::string_view format_;
+    bool marks_emphasis_ = false;
 };
 
 } // namespace

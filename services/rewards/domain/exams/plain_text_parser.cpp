@@ -1,7 +1,10 @@
 #include "domain/exams/plain_text_parser.hpp"
 
 #include "domain/exams/correct_option_detection.hpp"
+#include "domain/exams/option_references.hpp"
+#include "domain/exams/pasted_line.hpp"
 #include "domain/exams/string_utils.hpp"
+#include "domain/exams/unsupported_content.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/text_cleanup.hpp"
@@ -16,126 +19,6 @@ namespace coursegate::rewards {
 namespace {
 
 using base::trimmed;
-
-// Words before a colon, as input::fold_for_comparison() writes them.
-constexpr auto answer_keywords = std::to_array<std::string_view>(
-    {"answer", "answers", "correct", "correct answer", "correct answers", "right answer", "key", "answer key",
-        "ответ", "ответы", "правильный ответ", "правильные ответы", "верный ответ", "верные ответы", "ключ",
-        "відповідь", "відповіді", "правильна відповідь", "правильні відповіді"});
-constexpr auto remark_keywords = std::to_array<std::string_view>(
-    {"explanation", "feedback", "пояснение", "объяснение", "комментарий", "пояснення", "коментар"});
-constexpr auto question_keywords = std::to_array<std::string_view>({"Question", "QUESTION", "Вопрос",
-    "ВОПРОС", "Задание", "Питання", "ПИТАННЯ", "Запитання", "Завдання", "Q"});
-
-enum class line_kind
-{
-    empty,
-    plain,
-    numbered, // a question or an option
-    lettered,
-    bulleted,
-    answer,
-    remark,
-};
-
-struct pasted_line
-{
-    std::string_view source;
-    line_kind kind = line_kind::plain;
-    std::string label{}; // "2", "б"
-    char sign = 0;       // after the label, or the bullet; 'Q' after "Question 2"
-    bool is_marked = false;
-    bool has_star = false; // a mark, unless all options have it
-    std::string text{};
-};
-
-// Chats write "## 1. Why?" and "**Answer:** b", and some test programs "? Why".
-std::string strip_markdown(std::string line)
-{
-    if (line.starts_with("##") || line.starts_with("? "))
-        line = std::string(trimmed(std::string_view(line).substr(std::min(line.find(' '), line.size()))));
-    if (const auto end = line.find("**", 3); line.starts_with("**") && end != line.npos)
-        line.erase(end, 2).erase(0, 2);
-    return line;
-}
-
-bool parse_keyword_line(std::string_view text, pasted_line& out)
-{
-    for (const std::string_view sign : {":", " - ", " — ", " – ", "\n"}) {
-        const auto at = std::min(text.find(sign), text.size());
-        const auto word = at < 60 ? input::fold_for_comparison(text.substr(0, at)) : "";
-        if (std::ranges::count(answer_keywords, word) + std::ranges::count(remark_keywords, word) == 0)
-            continue;
-        out.kind = std::ranges::count(answer_keywords, word) > 0 ? line_kind::answer : line_kind::remark;
-        out.text = trimmed(text.substr(std::min(at + sign.size(), text.size())));
-        return true;
-    }
-    return false;
-}
-
-bool parse_labelled_line(std::string_view text, pasted_line& out)
-{
-    const bool is_named =
-        std::ranges::any_of(question_keywords, [&](auto w) { return consume_prefix(text, w); });
-    text = trimmed(text);
-    const bool has_number_sign = consume_prefix(text, "№");
-    text = trimmed(text);
-    const bool is_in_brackets = consume_prefix(text, "(");
-    auto label = consume_digits(text);
-    const bool is_number = !label.empty() && label.size() < 5;
-    if (label.empty() && !is_named && !has_number_sign)
-        consume_prefix(text, label = first_character(text));
-    const char sign = text.empty() ? '\0' : text[0];
-    const bool has_sign = sign == ')' || (!is_in_brackets && (sign == '.' || (sign == ':' && is_named)));
-    text.remove_prefix(has_sign ? 1 : 0);
-    const bool is_glued = !text.empty() && text[0] != ' '; // "3.14" and "a.move_or_drop()" are no labels
-    if (is_named || has_number_sign ? !is_number && sign != ':' : !has_sign)
-        return false;
-    if (sign == '.' && is_glued && static_cast<unsigned char>(text[0]) < 0x80 &&
-        !(is_number && text[0] >= 'A' && text[0] <= 'Z'))
-        return false;
-    const auto key = input::fold_for_comparison(label);
-    if (!is_number && !is_named && !option_letter_index(key))
-        return false;
-    out.kind = is_number || is_named ? line_kind::numbered : line_kind::lettered;
-    out.label = key;
-    out.sign = is_named || has_number_sign ? 'Q' : sign;
-    out.text = trimmed(text);
-    return true;
-}
-
-pasted_line classify_line(std::string_view source)
-{
-    pasted_line out{source};
-    auto line = input::clean_text(source);
-    const bool is_bold = line.starts_with("**") && line.ends_with("**");
-    const bool is_marked = strip_correct_mark(line);
-    line = strip_markdown(line);
-    std::string_view text = line;
-    if (text.find_first_not_of("-_=") == text.npos) // nothing, or a rule between questions
-        out.kind = line_kind::empty;
-    else if (!parse_keyword_line(text, out) && !parse_labelled_line(text, out))
-        for (const std::string_view bullet : {"+", "*", "-", "•", "–", "—", "[ ]"}) {
-            if (text.starts_with("++") || text.starts_with("--") || !consume_prefix(text, bullet))
-                continue;
-            text = trimmed(text);
-            out.is_marked = bullet == "+";
-            out.has_star = bullet == "*";
-            if (!parse_labelled_line(text, out)) {
-                out.kind = line_kind::bulleted;
-                out.sign = bullet[0];
-                consume_prefix(text, "[ ]");
-                out.text = text;
-            }
-            break;
-        }
-    if (is_marked && out.kind == line_kind::plain) {
-        out.kind = line_kind::bulleted;
-        out.text = text;
-    }
-    out.is_marked = out.is_marked || is_marked || (is_bold && out.kind == line_kind::lettered);
-    return out;
-}
 
 // "a) one  b) two  c) three" is three options. The b) of "a) max(a, b)" is not.
 void add_lettered_options(std::vector<pasted_line>& options, pasted_line line)
@@ -156,6 +39,7 @@ void add_lettered_options(std::vector<pasted_line>& options, pasted_line line)
             continue;
         line.text = trimmed(std::string_view(all).substr(begin, at - begin), " ;,");
         options.push_back(line);
+        options.back().trailing_mark.clear();
         line.label = label;
         line.is_marked = line.has_star = false;
         begin = at + letter.size() + 2;
@@ -173,7 +57,47 @@ struct raw_question
     std::string text{};
     std::vector<pasted_line> options{};
     std::optional<std::string> answer{};
+    std::string prose{}; // the lines of the text and the options, without code
+    bool has_remark = false;
+    bool has_stray_text = false; // among the options, and it may or may not belong to one
 };
+
+// Text between bullets looks like the beginning of another question, which takes the remaining options.
+bool is_rest_of(const raw_question& q, const raw_question& next)
+{
+    const auto has_bullets = [](const raw_question& one) {
+        return !one.options.empty() && one.options[0].kind == line_kind::bulleted;
+    };
+    if (!has_bullets(q) || !has_bullets(next) || q.answer || !next.number.empty() ||
+        next.source.starts_with('#') || contains_any(next.text, {"?"}) ||
+        q.options[0].is_checkbox != next.options[0].is_checkbox)
+        return false;
+    if (q.options[0].is_checkbox)
+        return !q.number.empty() || next.options.size() < 2 ||
+               std::ranges::none_of(q.options, &pasted_line::is_marked) ||
+               std::ranges::none_of(next.options, &pasted_line::is_marked);
+    return !q.has_remark && (next.options.size() < 2 || q.options.size() < 2);
+}
+
+// "C.tuple" after two options, or a letter beyond those that label options.
+bool looks_like_next_option(const raw_question& q, std::string_view line)
+{
+    const auto text = input::fold_for_comparison(line);
+    return std::ranges::any_of(std::array{option_order::latin, option_order::cyrillic}, [&](auto order) {
+        return text.starts_with(
+            input::fold_for_comparison(option_label(order, q.options.size())) + q.options[0].sign);
+    });
+}
+
+// In "A. plus (+)" the sign is text if the answer names another option.
+void restore_false_marks(question& q, const std::vector<pasted_line>& lines)
+{
+    bool are_marks = true;
+    for (std::size_t n = 0; n < lines.size(); ++n)
+        are_marks = are_marks && (lines[n].trailing_mark.empty() || q.options[n].is_right);
+    for (std::size_t n = 0; n < lines.size() && !are_marks; ++n)
+        q.options[n].text += lines[n].trailing_mark;
+}
 
 // Options that were taken for the question's text: "Why? a) one b) two", and lines "A one", "B two".
 void extract_inline_options(raw_question& q)
@@ -225,7 +149,8 @@ question_draft build_question_draft(raw_question entered)
     std::vector<std::string> labels;
     const bool are_bullets = std::ranges::all_of(entered.options, &pasted_line::has_star);
     for (auto& o : entered.options) {
-        const bool is_right = strip_correct_mark(o.text) || o.is_marked || (o.has_star && !are_bullets);
+        const bool is_right =
+            (!o.is_checkbox && strip_correct_mark(o.text)) || o.is_marked || (o.has_star && !are_bullets);
         q.options.push_back({o.text, is_right});
         if (!o.label.empty())
             labels.push_back(o.label);
@@ -242,11 +167,17 @@ question_draft build_question_draft(raw_question entered)
             o.is_right = false;
         mark_correct_options(
             out, is_own_label || means.by_text.empty() ? means.by_position : means.by_text, *entered.answer);
+        restore_false_marks(q, entered.options);
     }
-    else if (std::ranges::none_of(q.options, &option::is_right))
+    else if (std::ranges::none_of(q.options, &option::is_right) && !entered.options[0].is_checkbox)
         mark_starred_options(q.options);
     if (q.is_multiple_choice() && std::ranges::count(q.options, true, &option::is_right) > 1)
         q.kind = question_kind::several;
+    out.reject(find_unsupported_content(entered.prose));
+    if (entered.has_stray_text)
+        out.reject(error_message(texts::say(
+            "It is unclear which option some text or code belongs to. Indent it under its option, or move it above the options.")));
+    keep_option_references(out, labels);
     return out;
 }
 
@@ -272,21 +203,19 @@ std::map<std::string, std::string> parse_answer_key(std::string_view text)
 class line_reader
 {
 public:
-    explicit line_reader(std::string_view text)
+    explicit line_reader(std::string_view text) : lines_(classify_lines(text))
     {
-        bool is_code = false;
-        for (const auto source : split(text, "\n")) {
-            const bool is_fence = trimmed(source).starts_with("```");
-            is_code = is_code != is_fence;
-            lines_.push_back(is_fence  ? pasted_line{source, line_kind::empty}
-                             : is_code ? pasted_line{source}
-                                       : classify_line(source));
-        }
         const auto key = apply_answer_key(text);
         for (; at_ < lines_.size(); ++at_) {
-            consume_line(lines_[at_]);
-            if (!questions.empty())
-                questions.back().source.append(lines_[at_].source).append("\n");
+            const auto& l = lines_[at_];
+            consume_line(l);
+            if (questions.empty())
+                continue;
+            auto& q = questions.back();
+            q.source.append(l.source).append("\n");
+            q.has_remark = is_in_remark_;
+            if (!l.is_code && l.kind != line_kind::empty && !is_in_remark_)
+                q.prose.append(l.source).append("\n");
         }
         for (auto& q : questions)
             if (const auto found = key.find(q.number); found != key.end() && !q.answer) {
@@ -369,13 +298,74 @@ private:
             begin_question(l);
     }
 
+    // The next line that is neither empty, text nor code.
+    const pasted_line* peek_past_text()
+    {
+        past_text_ = std::max(past_text_, at_ + 1);
+        while (past_text_ < lines_.size() &&
+               (lines_[past_text_].kind == line_kind::empty || lines_[past_text_].kind == line_kind::plain))
+            ++past_text_;
+        return past_text_ < lines_.size() ? &lines_[past_text_] : nullptr;
+    }
+
+    // Whether the options of `q`, or its answer, go on after the text at the current line.
+    bool does_question_resume(const raw_question& q, const pasted_line& l)
+    {
+        const auto* next = peek_past_text();
+        const auto& last = q.options.back();
+        if (next == nullptr)
+            return false;
+        if (next->kind == line_kind::answer)
+            return l.is_code && std::ranges::none_of(q.options, &pasted_line::is_marked);
+        if (next->kind != last.kind)
+            return false;
+        if (next->kind == line_kind::bulleted)
+            return l.is_code && std::all_of(&l, next, [](const auto& one) {
+                return one.is_code || one.kind == line_kind::empty;
+            });
+        if (next->kind == line_kind::numbered)
+            return next->sign == last.sign && next->sign != q.sign &&
+                   next->label == std::to_string(q.options.size() + 1);
+        return option_letter_index(next->label) == q.options.size();
+    }
+
+    // Adds code, an image or a further paragraph to the last option of `q`.
+    bool try_continue_option(raw_question& q, const pasted_line& l, bool follows_gap)
+    {
+        auto& last = q.options.back();
+        const bool is_indented =
+            l.indentation() > last.indentation() + 1 && (l.is_code || !trimmed(l.source).ends_with('?'));
+        if (l.kind != line_kind::plain && !(is_indented && last.is_checkbox && !l.is_checkbox))
+            return false;
+        if (!l.is_code && trimmed(l.source).starts_with('[') && contains_any(l.source, {"](http"}))
+            return false; // a link to the explanation
+        const bool is_wrapped =
+            !follows_gap && last.is_checkbox && !l.source.starts_with('#') &&
+            (peek_past_text() == nullptr || peek_past_text()->kind != line_kind::bulleted);
+        const bool is_announced =
+            last.text.empty() || last.text.ends_with(':') || contains_any(q.options[0].text, {"\n"});
+        const bool belongs = (l.is_code && (lines_[at_ - 1].is_code || is_announced)) || is_indented ||
+                             is_wrapped || does_question_resume(q, l);
+        if (!belongs && !l.is_code && !trimmed(l.source).starts_with("!["))
+            return false;
+        q.has_stray_text = q.has_stray_text || !belongs; // after the last option, code may explain the answer
+        last.text.append("\n").append(l.is_code ? std::string_view(l.text) : l.source);
+        return true;
+    }
+
     // Adds the line to `q`, unless the line begins another question.
     bool try_append_to_question(raw_question& q, const pasted_line& l, bool follows_gap)
     {
         const bool is_first_letter = l.kind == line_kind::lettered && option_letter_index(l.label) == 0U;
         const bool has_letters = !q.options.empty() && q.options[0].kind == line_kind::lettered;
         const auto* next = peek_next_non_empty_line();
-        if (is_first_letter && !has_letters) {
+        if (has_letters && l.kind == line_kind::plain && !l.is_code && looks_like_next_option(q, l.source))
+            q.has_stray_text = true;
+        if (!q.options.empty() && try_continue_option(q, l, follows_gap))
+            return true;
+        const bool is_first_checkbox =
+            l.is_checkbox && !q.options.empty() && !q.options[0].is_checkbox && (follows_gap || !l.is_marked);
+        if ((is_first_letter && !has_letters) || is_first_checkbox) {
             for (const auto& o : q.options) // these were a list in the question's text
                 q.text.append("\n").append(o.source);
             q.options.clear();
@@ -400,6 +390,7 @@ private:
 
     std::vector<pasted_line> lines_;
     std::size_t at_ = 0;
+    std::size_t past_text_ = 0;
     bool is_in_remark_ = false;
 };
 
@@ -408,8 +399,16 @@ private:
 std::vector<question_draft> parse_question_lines(std::string_view text)
 {
     line_reader read(text);
+    std::vector<raw_question> whole;
+    for (auto& q : read.questions)
+        if (!whole.empty() && is_rest_of(whole.back(), q)) {
+            whole.back().source += q.source;
+            whole.back().has_stray_text = true;
+        }
+        else
+            whole.push_back(std::move(q));
     std::vector<question_draft> out;
-    for (auto& entered : read.questions)
+    for (auto& entered : whole)
         out.push_back(build_question_draft(std::move(entered)));
     return out;
 }

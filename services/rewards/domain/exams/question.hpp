@@ -3,6 +3,7 @@
 
 #include "coursegate/base/uuid.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -13,13 +14,28 @@ namespace coursegate::rewards {
 
 enum class question_kind
 {
-    one,     // the student picks one option
+    one,     // the student picks one option; any correct one counts
     several, // the student ticks all correct options
     text,    // the student types one of the accepted texts
     number,  // the student types a number
 };
 std::string_view to_string(question_kind kind);
 std::optional<question_kind> parse_question_kind(std::string_view name);
+
+// All but `shuffled` keep the author's order.
+enum class option_order
+{
+    shuffled,
+    fixed,    // without labels
+    latin,    // A, B, C
+    cyrillic, // А, Б, В
+    digits,   // 1, 2, 3
+};
+std::string_view to_string(option_order order);
+std::optional<option_order> parse_option_order(std::string_view name);
+
+// "B" for the index 1 in `latin`. Empty if the order has no labels, or not so many.
+std::string option_label(option_order order, std::size_t index);
 
 // An option to pick, or an accepted answer of a `text` or `number` question. An accepted answer is always correct.
 struct option
@@ -37,12 +53,19 @@ struct question
     question_kind kind = question_kind::one;
     std::string text{}; // plain text with line breaks and indentation, never HTML
     std::vector<option> options{};
-    std::optional<std::int64_t> step_id{}; // the Stepik step that the question was taken from
+    std::optional<std::int64_t> step_id{};       // the Stepik step that the question was taken from
+    option_order order = option_order::shuffled; // `one` and `several` only
+    bool is_case_sensitive = false;              // `text` only
 
     bool is_multiple_choice() const { return kind == question_kind::one || kind == question_kind::several; }
+    // Several options are correct, and one of them is enough.
+    bool has_alternatives() const
+    {
+        return kind == question_kind::one && std::ranges::count(options, true, &option::is_right) > 1;
+    }
 };
 
-// A number as authors and students type it: "3.14", "3,14", "−2", "1 000", "1e-3". Nullopt for anything else.
-std::optional<double> parse_decimal(std::string_view text);
+// An option as it is shown: "B) dict", or "dict" if the options have no labels.
+std::string labelled_option(const question& q, std::size_t index);
 
 } // namespace coursegate::rewards

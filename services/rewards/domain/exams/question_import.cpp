@@ -107,8 +107,7 @@ input::parse_result<parsed_questions> parse_questions(std::string_view text, con
     if (out.drafts.size() > max_drafts)
         return {{}, error_message(say("An exam can have up to {most} questions."), max_questions)};
     for (auto& d : out.drafts)
-        if (auto error = validate_question(d.parsed); d.error.empty())
-            d.error = std::move(error.message);
+        d.reject(validate_question(d.parsed).message);
     return {std::move(out)};
 }
 

@@ -1,7 +1,9 @@
 #include "domain/exams/question_validation.hpp"
 
 #include "domain/exams/string_utils.hpp"
+#include "domain/exams/typed_answer.hpp"
 
+#include "coursegate/base/text.hpp"
 #include "coursegate/input/csv_table_reader.hpp"
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/validation.hpp"
@@ -30,9 +32,6 @@ input::error_message validate_options(const question& q)
     }
     if (right == 0)
         return error_message(say("No option is marked as correct."));
-    if (right > 1 && q.kind == question_kind::one)
-        return error_message(
-            say("Several options are marked as correct, but the student can select only one."));
     return {};
 }
 
@@ -50,14 +49,29 @@ input::error_message validate_accepted_answers(const question& q)
         if (q.kind == question_kind::number && !is_number)
             return {std::string(say("“{answer}” is not a number. Use a format like 3.14 or 3.14 ± 0.01.")),
                 {{"answer", o.tolerance.empty() ? o.text : o.text + " ± " + o.tolerance}}};
+        for (const auto& number : {o.text, o.tolerance})
+            if (auto error = ambiguous_number_error(number);
+                q.kind == question_kind::number && !error.empty())
+                return error;
     }
     return {};
+}
+
+// In "007" and "+380" the first character is a part of the answer, and a number would lose it.
+bool is_digit_code(std::string_view text)
+{
+    text = base::trimmed(text);
+    return text.starts_with('+') || (text.starts_with('0') && consume_digits(text).size() > 1);
 }
 
 // Equal for questions that a student can't tell apart, and with `with_answers` for those that are graded alike.
 std::set<std::string> deduplication_key(const question& q, bool with_answers)
 {
     std::set<std::string> out{"?" + q.text};
+    if (with_answers && q.is_case_sensitive)
+        out.insert("case");
+    if (with_answers && q.has_alternatives())
+        out.insert("any");
     for (const auto& o : q.options)
         if (with_answers)
             out.insert((o.is_right ? "=" : "~") + o.text + "±" + o.tolerance);
@@ -76,6 +90,15 @@ input::error_message error_message(std::string_view text)
 input::error_message error_message(std::string_view text, std::size_t limit)
 {
     return {std::string(text), {{"most", std::to_string(limit)}}};
+}
+
+input::error_message ambiguous_number_error(std::string_view text)
+{
+    const auto readings = number_readings(text);
+    if (readings.size() < 2)
+        return {};
+    return {std::string(say("Does “{answer}” mean {whole} or {fraction}? Enter one of these.")),
+        {{"answer", std::string(text)}, {"whole", readings[1]}, {"fraction", readings[0]}}};
 }
 
 std::string normalize_text(std::string_view text)
@@ -100,6 +123,8 @@ std::string normalize_text(std::string_view text)
 question_error validate_question(question& q)
 {
     q.text = normalize_text(q.text);
+    q.order = q.is_multiple_choice() ? q.order : option_order::shuffled;
+    q.is_case_sensitive = q.is_case_sensitive && q.kind == question_kind::text;
     bool is_broken = input::has_invalid_bytes(q.text);
     for (auto& o : q.options) {
         o.text = normalize_text(o.text);
@@ -129,7 +154,8 @@ void set_accepted_answers(question& q, const std::vector<std::string>& answers)
     q.options.clear();
     for (const auto& answer : answers) {
         q.options.push_back(parse_number_with_tolerance(answer));
-        if (!parse_decimal(q.options.back().text))
+        if (const auto& o = q.options.back();
+            !parse_decimal(o.text) || (o.tolerance.empty() && is_digit_code(o.text)))
             q.kind = question_kind::text;
     }
     if (q.kind == question_kind::text)

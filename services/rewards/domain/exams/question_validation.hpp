@@ -31,11 +31,14 @@ struct question_error
 // Normalizes the texts of `q`, and returns its first validation error.
 question_error validate_question(question& q);
 
+// Asks an author or a student which number "1,500" is. Empty unless `text` has two readings.
+input::error_message ambiguous_number_error(std::string_view text);
+
 // Splits "3.14 ± 0.01" at its sign, which may also be +- or +/-. Checks nothing.
 option parse_number_with_tolerance(std::string_view entered);
 
 // Makes `q` a question without options that accepts `answers`. It is a `number` question if all of them are
-// numbers ("3.14", "3,14 ± 0,01"), and a `text` question otherwise.
+// numbers ("3.14", "3,14 ± 0,01"), and a `text` question otherwise ("1 2 3", "007", "+380").
 void set_accepted_answers(question& q, const std::vector<std::string>& answers);
 
 // A question that was read from somewhere and is not stored yet.
@@ -47,6 +50,12 @@ struct question_draft
     int line = 0;                 // where it begins in the pasted text, from 1
     std::string source{};         // its part of the pasted text
 
+    // Keeps the first reason, since later ones often follow from it. An empty reason changes nothing.
+    void reject(const input::error_message& reason)
+    {
+        if (error.empty())
+            error = reason;
+    }
     bool is_new() const { return error.empty() && !is_duplicate; }
 };
 

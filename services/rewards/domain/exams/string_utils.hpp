@@ -1,6 +1,8 @@
 // String helpers for the question parsers.
 #pragma once
 
+#include <algorithm>
+#include <initializer_list>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +18,11 @@ inline std::vector<std::string_view> split(std::string_view text, std::string_vi
     }
     out.push_back(text);
     return out;
+}
+
+inline bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts)
+{
+    return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
 }
 
 // Removes `prefix` if `text` begins with it.

@@ -1,7 +1,10 @@
 #include "domain/exams/table_parser.hpp"
 
 #include "domain/exams/correct_option_detection.hpp"
+#include "domain/exams/option_references.hpp"
 #include "domain/exams/string_utils.hpp"
+#include "domain/exams/typed_answer.hpp"
+#include "domain/exams/unsupported_content.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/text_cleanup.hpp"
@@ -27,7 +30,7 @@ column_role detect_column_role(std::string_view cell)
 {
     const auto name = input::fold_without_punctuation(cell);
     const auto has = [&](std::initializer_list<std::string_view> keywords) {
-        return std::ranges::any_of(keywords, [&](auto word) { return name.find(word) != name.npos; });
+        return contains_any(name, keywords);
     };
     const bool is_answer = has({"answer", "ответ", "відповід"});
     if (cell.find('?') != cell.npos || has({"type", "тип", "номер", "number", "time", "время", "explanation",
@@ -204,6 +207,10 @@ question_draft row_to_draft(question_row row, bool uses_positions, bool uses_tex
     if (out.parsed.is_multiple_choice() &&
         std::ranges::count(out.parsed.options, true, &option::is_right) > 1)
         out.parsed.kind = question_kind::several;
+    out.reject(find_unsupported_content(out.parsed.text));
+    for (const auto& o : out.parsed.options)
+        out.reject(find_unsupported_content(o.text));
+    keep_option_references(out);
     return out;
 }
 

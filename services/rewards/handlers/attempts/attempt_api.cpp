@@ -35,10 +35,12 @@ nlohmann::json student_exam_or_question_json(const answered_question& q, std::in
 {
     auto options = nlohmann::json::array();
     if (q.content.is_multiple_choice())
-        for (const auto& o : q.content.options)
-            options.push_back(o.text);
+        for (std::size_t n = 0; n < q.content.options.size(); ++n)
+            options.push_back(labelled_option(q.content, n));
     return {{"nth", nth}, {"kind", to_string(q.content.kind)}, {"question", q.content.text},
-        {"options", options}, {"picked", q.given.picked}, {"text", q.given.text}, {"version", q.version}};
+        {"options", options}, {"picked", q.given.picked}, {"text", q.given.text}, {"version", q.version},
+        {"is_case_sensitive", q.content.is_case_sensitive},
+        {"clarification", clarifying_question(q.content, q.given).in_english()}};
 }
 
 nlohmann::json load_attempt_json(db::transaction& tx, const visitor& who, const base::uuid& attempt_id)
@@ -129,7 +131,9 @@ async::task<http::response> submit_attempt_route(
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto work = [&](db::transaction& tx) {
-        submit_attempt(tx, find_own_attempt(tx, require_student_id(who), id).sitting_id);
+        if (const auto unclear = submit_own_attempt(tx, require_student_id(who), id))
+            throw site::request_error(site::error_kind::conflict, "unclear_answer",
+                unclear->clarification.in_english(), "answers/" + std::to_string(unclear->nth));
         return site::json_response(200, load_attempt_json(tx, who, id));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);

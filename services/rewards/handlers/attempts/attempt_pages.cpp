@@ -76,26 +76,29 @@ nlohmann::json attempt_timer_json(const exam_attempt& s)
     return {{"is_open", s.is_open}, {"ms_left", s.ms_left}, {"has_time_back", s.given_back_seconds > 0}};
 }
 
-const char* answer_save_status(const answered_question& q)
+nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& q)
 {
-    if (q.given.empty())
-        return "none";
-    return q.content.kind == question_kind::number && !parse_decimal(q.given.text) ? "no_number" : "saved";
+    const auto asked = clarifying_question(q.content, q.given);
+    if (asked.empty())
+        return {{"state", q.given.empty() ? "none" : "saved"}, {"clarification", ""}};
+    return {{"state", "unclear"}, {"clarification", site::translate_error(ctx.pages, who.language, asked)}};
 }
 
 nlohmann::json question_form_data(const answered_question& q, std::size_t nth, std::int64_t now_ms)
 {
     nlohmann::json out{{"nth", nth}, {"number", nth + 1}, {"question", q.content.text},
         {"typed", q.given.text}, {"has_choice", q.content.is_multiple_choice()},
-        {"state", answer_save_status(q)},
+        {"is_case_sensitive", q.content.is_case_sensitive},
         {"version", std::min(max_answer_version, std::max(q.version + 1, now_ms))}, {"stored", q.version}};
     out["kind_" + std::string(to_string(q.content.kind))] = true;
     if (!q.content.is_multiple_choice())
         return out; // its options are the correct answers
     const auto& picked = q.given.picked;
-    for (std::int64_t i = 0; const auto& o : q.content.options) {
-        const bool is_picked = std::find(picked.begin(), picked.end(), i) != picked.end();
-        out["options"].push_back({{"index", i++}, {"option", o.text}, {"is_picked", is_picked}});
+    for (std::size_t i = 0; i < q.content.options.size(); ++i) {
+        const bool is_picked =
+            std::find(picked.begin(), picked.end(), static_cast<std::int64_t>(i)) != picked.end();
+        out["options"].push_back(
+            {{"index", i}, {"option", labelled_option(q.content, i)}, {"is_picked", is_picked}});
     }
     return out;
 }
@@ -115,7 +118,9 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
     for (std::size_t nth = 0; nth < questions.size(); ++nth)
-        data["questions"].push_back(question_form_data(questions[nth], nth, now_ms));
+        data["questions"]
+            .emplace_back(question_form_data(questions[nth], nth, now_ms))
+            .update(answer_status_data(ctx, who, questions[nth]));
     auto part = ctx.pages.render_content("exam_attempt", data, tr.seen_by);
     part.scripts = {ctx.pages.asset_path("exam.js")};
     return part;
@@ -195,10 +200,11 @@ async::task<http::response> handle_save_answer(const context& ctx, http::request
     const bool was_overtaken = stored && stored->given != validate_answer(stored->content, write.given);
     if (is_from_exam_script(request)) {
         auto out = attempt_timer_json(saved.attempt);
-        if (stored)
-            out.update({{"state", answer_save_status(*stored)}, {"was_overtaken", was_overtaken},
-                {"picked", stored->given.picked}, {"text", stored->given.text},
-                {"version", stored->version}});
+        if (stored) {
+            out.update(answer_status_data(ctx, who, *stored));
+            out.update({{"was_overtaken", was_overtaken}, {"picked", stored->given.picked},
+                {"text", stored->given.text}, {"version", stored->version}});
+        }
         co_return http::response::json(200, out);
     }
     auto next = student_exam_path(saved.attempt.exam_id);
@@ -226,14 +232,22 @@ async::task<http::response> handle_submit_attempt(
     auto f = site::submitted_form(request);
     f.text_if_sent("with_gaps"); // only the browser requires this checkbox
     f.reject_unread_fields();
+    std::optional<unclear_answer> unclear;
     auto body = [&](db::transaction& tx) {
-        submit_attempt(tx, find_own_attempt(tx, who.user_id, id).sitting_id);
+        unclear = submit_own_attempt(tx, who.user_id, id);
         return find_own_attempt(tx, who.user_id, id);
     };
     const auto attempt = co_await ctx.db.transact(body);
+    auto out = attempt_timer_json(attempt);
+    auto next = student_exam_path(attempt.exam_id);
+    if (unclear) {
+        out["unclear"] = {{"nth", unclear->nth}, {"text", unclear->text},
+            {"clarification", site::translate_error(ctx.pages, who.language, unclear->clarification)}};
+        next += "#question-" + std::to_string(unclear->nth + 1);
+    }
     if (is_from_exam_script(request))
-        co_return http::response::json(200, attempt_timer_json(attempt));
-    co_return http::response::redirect(student_exam_path(attempt.exam_id));
+        co_return http::response::json(200, out);
+    co_return http::response::redirect(next);
 }
 
 } // namespace

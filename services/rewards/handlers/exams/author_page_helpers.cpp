@@ -1,5 +1,9 @@
 #include "handlers/exams/author_page_helpers.hpp"
 
+#include "domain/exams/option_references.hpp"
+
+#include "coursegate/site/request_error.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace coursegate::rewards {
@@ -27,9 +31,12 @@ nlohmann::json question_with_answers_data(const question& q)
 {
     nlohmann::json out{{"question_id", base::to_string(q.question_id)}, {"text", q.text},
         {"is_typed", !q.is_multiple_choice()}, {"has_options", !q.options.empty()},
-        {"options", nlohmann::json::array()}};
-    for (const auto& o : q.options)
-        out["options"].push_back({{"text", format_with_tolerance(o)}, {"is_right", o.is_right}});
+        {"options", nlohmann::json::array()}, {"keeps_order", q.order != option_order::shuffled},
+        {"is_case_sensitive", q.is_case_sensitive}, {"is_number", q.kind == question_kind::number},
+        {"is_any_right", q.has_alternatives()}};
+    for (std::size_t n = 0; const auto& o : q.options)
+        out["options"].push_back({{"text", format_with_tolerance(o)}, {"is_right", o.is_right},
+            {"label", option_label(q.order, n++)}});
     return out;
 }
 
@@ -41,6 +48,14 @@ std::string format_with_tolerance(const option& o)
 true_false_labels localized_true_false(const site::pages& pages, std::string_view language)
 {
     return {pages.text(language, texts::say("True")), pages.text(language, texts::say("False"))};
+}
+
+option_order choose_option_order(const question& q, const std::string& name)
+{
+    const auto order = name.empty() ? detect_option_order(q) : parse_option_order(name);
+    if (!order)
+        throw site::invalid("option_order", "Must be shuffled, fixed, latin, cyrillic or digits.");
+    return *order;
 }
 
 } // namespace coursegate::rewards

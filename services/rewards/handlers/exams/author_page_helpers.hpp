@@ -32,4 +32,7 @@ std::string format_with_tolerance(const option& o);
 
 true_false_labels localized_true_false(const site::pages& pages, std::string_view language);
 
+// The order that the field "option_order" names; if it is empty, the one that `q` needs. Throws request_error.
+option_order choose_option_order(const question& q, const std::string& name);
+
 } // namespace coursegate::rewards

@@ -25,6 +25,8 @@ nlohmann::json question_editor_data(const question& q)
     constexpr std::size_t fewest_rows = 6;
     nlohmann::json out{{"text", q.text}, {"kind", to_string(q.kind)}, {"has_choice", q.is_multiple_choice()},
         {"is_" + std::string(to_string(q.kind)), true}, {"is_new", q.question_id.is_nil()},
+        {"order_" + std::string(to_string(q.order)), !q.question_id.is_nil()},
+        {"is_case_sensitive", q.is_case_sensitive}, {"is_any_right", q.has_alternatives()},
         {"once", base::to_string(base::new_uuid())}};
     std::string accepted;
     for (const auto& o : q.options)
@@ -55,6 +57,7 @@ question parse_question_form(site::form& f)
         for (const auto line : split(f.text("options"), "\n"))
             q.options.push_back(q.kind == question_kind::number ? parse_number_with_tolerance(line)
                                                                 : option{std::string(line)});
+        q.is_case_sensitive = f.text_if_sent("case_sensitive").has_value();
         return q;
     }
     for (std::size_t n = 1; n <= max_options; ++n)
@@ -62,7 +65,11 @@ question parse_question_form(site::form& f)
             f.text_if_sent(("right" + std::to_string(n)).c_str()).has_value()});
     const auto right =
         std::ranges::count_if(q.options, [](const option& o) { return o.is_right && !o.text.empty(); });
-    q.kind = f.text_if_sent("several") || right > 1 ? question_kind::several : question_kind::one;
+    const bool allows_several = f.text_if_sent("several").has_value();
+    const bool is_any_right = f.text_if_sent("any_right").has_value();
+    q.kind = !is_any_right && (allows_several || right > 1) ? question_kind::several : question_kind::one;
+    std::erase_if(q.options, [](const option& o) { return o.text.empty(); });
+    q.order = choose_option_order(q, f.text_or("option_order", ""));
     return q;
 }
 

@@ -22,6 +22,9 @@ create table questions (
     -- one, several: [{"text": …, "is_right": …}]. text: the accepted answers, [{"text": …, "is_right": true}]. number:
     -- [{"text": "3.14", "is_right": true, "tolerance": "0.01"}].
     options jsonb not null,
+    option_order text not null default 'shuffled' -- the last three keep the order, and label the options
+        check (option_order in ('shuffled', 'fixed', 'latin', 'cyrillic', 'digits')),
+    is_case_sensitive boolean not null default false,
     step_id bigint, -- the Stepik step that the question was taken from
     position bigint generated always as identity, -- the order in which the author added them
     changed_at timestamptz not null default now(), -- answers of earlier attempts say nothing about it
@@ -72,6 +75,15 @@ create table given_tries (
     primary key (exam_id, user_id)
 );
 
+-- What an erased account had used of an exam's own attempts. It counts for the person's next account, for a year.
+create table retained_attempts (
+    user_id uuid not null,
+    exam_id uuid not null references exams on delete cascade,
+    used integer not null,
+    handed_in_at timestamptz not null, -- of the last attempt, for the pause
+    primary key (user_id, exam_id)
+);
+
 -- One row. While an attempt is open, each instance of the daemon renews beat_at every second.
 create table exam_clock (
     is_only boolean primary key default true check (is_only),
@@ -97,11 +109,13 @@ $$;
 
 create function free_attempts_left(exam uuid, person uuid) returns integer language sql stable as $$
     select greatest(0, e.tries
-        + coalesce((select g.tries from rewards.given_tries g where g.exam_id = exam and g.user_id = person), 0)
+        + (select coalesce(sum(g.tries), 0)::integer from rewards.given_tries g where g.exam_id = exam and g.user_id = any (p.ids))
+        - (select coalesce(sum(r.used), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
         - (select count(*)::integer from rewards.sittings s
-        where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = person
+        where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = any (p.ids)
             or s.stepik_user_id = (select a.stepik_user_id from accounts.v_students a where a.user_id = person))))
-    from rewards.exams e where e.exam_id = exam
+    from rewards.exams e, (select array_agg(other_id) as ids from accounts.v_same_person where user_id = person) p
+    where e.exam_id = exam
 $$;
 
 create function attempts_left(exam uuid, person uuid) returns integer language sql stable as $$

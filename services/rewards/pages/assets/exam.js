@@ -96,9 +96,21 @@ async function sendAnswer(s, nth, answer) {
     saveUnsent(s);
     form.dataset.state = reply.state;
     form.dataset.stored = reply.version;
+    form.querySelector('.if-unclear').textContent = reply.clarification;
     if (reply.was_overtaken) fillForm(form, reply); // another device has given a newer answer
   }
   return reply;
+}
+
+// The server has not submitted the exam, because it has a question about an answer, perhaps one from another device.
+function askAboutAnswer(s, { nth, text, clarification }) {
+  const form = s.forms[nth];
+  s.isHandingIn = false;
+  render(s);
+  form.dataset.state = 'unclear';
+  form.querySelector('.if-unclear').textContent = clarification;
+  form.elements.text.value = text;
+  form.elements.text.focus();
 }
 
 function showResult(s) {
@@ -124,6 +136,7 @@ async function syncWithServer(s) {
   else if (!reply.is_open) showResult(s);
   else {
     Object.assign(s, { trouble: '', heardAt: Date.now(), endsAt: performance.now() + reply.ms_left, hasTimeBack: reply.has_time_back });
+    if (reply.unclear) askAboutAnswer(s, reply.unclear);
     if (s.unsent.size > 1) syncWithServer(s);
   }
   render(s);

@@ -25,8 +25,11 @@ constexpr db::statement select_taker{"rewards.taker", R"(
         exists (select from rewards.designs d join rewards.certificates c using (design_id)
             where d.exam_id = $1 and d.is_on and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
         rewards.attempts_left($1, $2) as tries_left,
-        (select max(s.handed_in_at + make_interval(mins => $3)) from rewards.sittings s
-            where s.exam_id = $1 and s.user_id = $2 and not s.is_trial and s.handed_in_at + make_interval(mins => $3) > now()
+        (select max(s.handed_in_at + make_interval(mins => $3))
+            from (select user_id, exam_id, handed_in_at from rewards.sittings where not is_trial
+                union all select user_id, exam_id, handed_in_at from rewards.retained_attempts) s
+            where s.exam_id = $1 and s.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2))
+                and s.handed_in_at + make_interval(mins => $3) > now()
                 and not exists (select from rewards.given_tries g
                     where g.exam_id = $1 and g.user_id = $2 and g.given_at > s.handed_in_at)) as pause_until)"};
 
@@ -41,7 +44,8 @@ constexpr db::statement select_taker_exams{"rewards.taker_exams", R"(
     order by exam_id)"};
 
 constexpr db::statement lock_taker_attempts{"rewards.lock_taker", R"(
-    select pg_advisory_xact_lock(hashtextextended('rewards.sittings/' || $1::text, 0)))"};
+    select pg_advisory_xact_lock(hashtextextended('rewards.sittings/' || other_id, 0))
+    from accounts.v_same_person where user_id = $1 order by other_id)"};
 
 constexpr db::statement delete_trials{"rewards.delete_trials", R"(
     delete from rewards.sittings where exam_id = $1 and user_id = $2 and is_trial)"};
@@ -253,6 +257,22 @@ void submit_attempt(db::transaction& tx, const base::uuid& attempt_id)
     outbox::add(tx, "rewards", e);
     if (e.is_passed)
         enqueue_user_for_issuance(tx, e.user_id);
+}
+
+std::optional<unclear_answer> submit_own_attempt(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& attempt_id)
+{
+    if (const auto attempt = find_own_attempt(tx, user_id, attempt_id);
+        attempt.is_open && attempt.ms_left > 0)
+    {
+        const auto questions = list_attempt_questions(tx, attempt_id);
+        for (std::size_t nth = 0; nth < questions.size(); ++nth)
+            if (auto asked = clarifying_question(questions[nth].content, questions[nth].given);
+                !asked.empty())
+                return unclear_answer{nth, questions[nth].given.text, std::move(asked)};
+    }
+    submit_attempt(tx, attempt_id);
+    return std::nullopt;
 }
 
 void merge_attempts(db::transaction& tx, const base::uuid& from, const base::uuid& to)

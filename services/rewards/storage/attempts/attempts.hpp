@@ -68,4 +68,15 @@ void submit_attempt(db::transaction& tx, const base::uuid& attempt_id);
 void merge_attempts(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 void delete_user_attempts(db::transaction& tx, const base::uuid& user_id);
 
+struct unclear_answer
+{
+    std::size_t nth = 0;
+    std::string text{};
+    input::error_message clarification{};
+};
+
+// Submits the user's attempt, unless there is time left to ask about an answer: then it returns the first such answer.
+std::optional<unclear_answer> submit_own_attempt(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& attempt_id);
+
 } // namespace coursegate::rewards

@@ -26,7 +26,8 @@ std::vector<option> options_from_json(const nlohmann::json& stored)
 nlohmann::json json_of(const question& q)
 {
     return {{"question_id", base::to_string(q.question_id)}, {"kind", to_string(q.kind)}, {"text", q.text},
-        {"options", options_to_json(q.options)},
+        {"options", options_to_json(q.options)}, {"option_order", to_string(q.order)},
+        {"is_case_sensitive", q.is_case_sensitive},
         {"step_id", q.step_id ? nlohmann::json(*q.step_id) : nlohmann::json()}};
 }
 
@@ -37,6 +38,8 @@ question question_from_json(const nlohmann::json& stored)
     out.kind = parse_question_kind(stored.at("kind").get<std::string>()).value();
     out.text = stored.at("text");
     out.options = options_from_json(stored.at("options"));
+    out.order = parse_option_order(stored.value("option_order", "shuffled")).value();
+    out.is_case_sensitive = stored.value("is_case_sensitive", false);
     if (const auto step = stored.find("step_id"); step != stored.end() && !step->is_null())
         out.step_id = step->get<std::int64_t>();
     return out;

@@ -1,7 +1,10 @@
 #include "storage/exams/stepik_step_parser.hpp"
 
 #include "domain/exams/html_to_text.hpp"
+#include "domain/exams/option_references.hpp"
 #include "domain/exams/string_utils.hpp"
+#include "domain/exams/typed_answer.hpp"
+#include "domain/exams/unsupported_content.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -9,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace coursegate::rewards {
 namespace {
@@ -30,19 +34,33 @@ std::string json_member_text(const nlohmann::json& object, const char* name)
     return value.is_string() ? value.get<std::string>() : value.is_number() ? value.dump() : "";
 }
 
-void parse_choice_step(question_draft& d, const nlohmann::json& source)
+// On Stepik a point or a comma always begins the fraction, also in 1,500.
+std::string stepik_number(const nlohmann::json& object, const char* name)
+{
+    const auto text = json_member_text(object, name);
+    const auto readings = number_readings(text);
+    return readings.size() > 1 ? readings[0] : text;
+}
+
+void parse_choice_step(question_draft& d, const nlohmann::json& source, html_rules rules)
 {
     const bool is_several = json_member_or_null(source, "is_multiple_choice") == true;
     const bool is_html = json_member_or_null(source, "is_html_enabled") != false;
     d.parsed.kind = is_several ? question_kind::several : question_kind::one;
     for (const auto& o : json_member_or_null(source, "options")) {
         const bool is_right = json_member_or_null(o, "is_correct") == true;
-        // Of several correct options of a single choice, Stepik shows each student one.
-        if (is_right && !is_several && std::ranges::any_of(d.parsed.options, &option::is_right))
-            continue;
         const auto text = json_member_text(o, "text");
-        d.parsed.options.push_back({is_html ? html_to_text(text, d.error) : text, is_right});
+        d.parsed.options.push_back({is_html ? html_to_text(text, d.error, rules) : text, is_right});
+        if (!is_html)
+            d.reject(find_unsupported_content(text));
     }
+    keep_option_references(d);
+    // Of several correct options of a single choice, Stepik shows each student one. Those that are referred to stay.
+    if (bool has_right = false; !is_several && d.parsed.order == option_order::shuffled)
+        std::erase_if(
+            d.parsed.options, [&](const option& o) { return o.is_right && std::exchange(has_right, true); });
+    if (json_member_or_null(source, "preserve_order") == true && d.parsed.order == option_order::shuffled)
+        d.parsed.order = option_order::fixed;
     if (json_member_or_null(source, "is_always_correct") == true)
         d.error = error_message(say("This is a survey: every answer counts as correct."));
 }
@@ -51,6 +69,7 @@ void parse_string_step(question_draft& d, const nlohmann::json& source)
 {
     d.parsed.kind = question_kind::text;
     d.parsed.options = {{json_member_text(source, "pattern"), true}};
+    d.parsed.is_case_sensitive = json_member_or_null(source, "case_sensitive") == true;
     // Every such step has a sample of a checker, which is commented out.
     const auto code = json_member_text(source, "code");
     const bool has_checker = std::ranges::any_of(split(code, "\n"), [](std::string_view line) {
@@ -58,6 +77,8 @@ void parse_string_step(question_draft& d, const nlohmann::json& source)
     });
     if (has_checker)
         d.error = error_message(say("A script grades this answer on Stepik. Exams can only compare text."));
+    else if (json_member_or_null(source, "is_text_disabled") == true)
+        d.error = error_message(say("This step is answered with a file. Exams can only compare text."));
     else if (json_member_or_null(source, "use_re") == true ||
              json_member_or_null(source, "match_substring") == true)
         d.error = error_message(
@@ -74,21 +95,21 @@ question_draft step_to_question_draft(std::int64_t step_id, std::string_view blo
     const auto& source = json_member_or_null(step, "source");
     question_draft out;
     out.parsed.step_id = step_id;
-    out.parsed.text = html_to_text(json_member_text(step, "text"), out.error);
+    const auto html = json_member_text(step, "text");
+    const html_rules rules{.marks_emphasis = mentions_emphasis(html)};
+    out.parsed.text = html_to_text(html, out.error, rules);
     if (name == "choice")
-        parse_choice_step(out, source);
+        parse_choice_step(out, source, rules);
     else if (name == "string")
         parse_string_step(out, source);
     else if (name == "number") {
         out.parsed.kind = question_kind::number;
         for (const auto& o : json_member_or_null(source, "options"))
-            out.parsed.options.push_back(
-                {json_member_text(o, "answer"), true, json_member_text(o, "max_error")});
+            out.parsed.options.push_back({stepik_number(o, "answer"), true, stepik_number(o, "max_error")});
     }
     else
         out.error = error_message(say("Stepik did not return this step, or the step is too large."));
-    if (auto error = validate_question(out.parsed); out.error.empty())
-        out.error = std::move(error.message);
+    out.reject(validate_question(out.parsed).message);
     return out;
 }
 

@@ -1,0 +1,150 @@
+#include "domain/exams/option_references.hpp"
+
+#include "domain/exams/correct_option_detection.hpp"
+#include "domain/exams/string_utils.hpp"
+
+#include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::rewards {
+namespace {
+
+constexpr std::array labelled_orders{option_order::latin, option_order::cyrillic, option_order::digits};
+
+// " both a and b ": each word stands between spaces, so " both " finds a word and " option" a word's beginning.
+std::string spaced_words(std::string_view text)
+{
+    constexpr std::string_view separators = " ,;.:!?()[]\"'&+/*`-";
+    std::string out = " ";
+    for (const char c : input::fold_for_comparison(text) + " ")
+        if (separators.find(c) == separators.npos)
+            out += c;
+        else if (!out.ends_with(' '))
+            out += ' ';
+    return out;
+}
+
+std::string folded_label(option_order order, std::size_t index)
+{
+    return input::fold_for_comparison(option_label(order, index));
+}
+
+bool speaks_of_options(std::string_view words)
+{
+    return contains_any(words, {" option", " answer", " choice", " correct ", " вариант", " ответ", " пункт",
+                                   " верн", " варіант", " відповід", " правильн"});
+}
+
+bool speaks_of_position(std::string_view words)
+{
+    if (words.ends_with(" above ") || words.ends_with(" below "))
+        return std::ranges::count(words, ' ') > 2; // alone, it is an exercise on prepositions
+    if (contains_any(words,
+            {" the above ", " of above ", " all above ", " the below ", " of the following ",
+                " of the previous ", " the preceding ", " the former ", " the latter ", " first two ",
+                " first three ", " last two ", " first and ", " second and ", " вышепереч", " вышеук",
+                " вышеназ", " нижепереч", " перечисленн", " первые два ", " первое и ", " первый и ",
+                " вищезаз", " вищепере", " вищевк", " вищенав", " перелічен", " перерахован", " перші дв"}))
+        return true;
+    return (speaks_of_options(words) ||
+               contains_any(words, {" both ", " neither ", " none ", " все ", " оба ", " ничего ", " усі ",
+                                       " всі ", " обидв"})) &&
+           contains_any(words, {" above ", " below ", " previous ", " next ", " first ", " second ",
+                                   " third ", " last ", " выше ", " ниже ", " предыдущ", " перв", " втор",
+                                   " последн", " вище ", " нижче ", " попередн", " перш", " останн"});
+}
+
+bool names_label(const std::string& words, const std::string& label)
+{
+    return std::ranges::any_of(
+        std::array{" option ", " options ", " choice ", " вариант ", " варианте ", " варіант ", " варіанті "},
+        [&](const char* noun) { return words.find(noun + label + " ") != words.npos; });
+}
+
+// The question has its own list "A. …", "B. …", and "A and B" speaks of that.
+bool lists_statements(std::string_view text, option_order order)
+{
+    const auto second = "\n" + option_label(order, 1);
+    return contains_any(text, {second + ". ", second + ") "});
+}
+
+// Whether the option `index` has the labels of other options. Digits and single letters are often something else, so
+// they need a telling word.
+bool cites_labels(const question& q, std::size_t index, option_order order, bool is_own_order)
+{
+    const auto words = spaced_words(split(q.options[index].text, "\n")[0]); // further lines are mostly code
+    const bool is_short = std::ranges::count(words, ' ') <= 5;
+    const bool has_cue =
+        speaks_of_options(words) ||
+        contains_any(words, {" both ", " neither ", " only ", " same as ", " except ", " оба ", " только ",
+                                " кроме ", " обидв", " лише ", " тільки ", " крім "});
+    int cited = 0;
+    for (std::size_t other = 0; other < q.options.size(); ++other) {
+        const auto label = folded_label(order, other);
+        if (names_label(words, label))
+            return true;
+        cited += other != index && words.find(" " + label + " ") != words.npos;
+    }
+    if (lists_statements(q.text, order) && !is_own_order)
+        return false;
+    if (order == option_order::digits && !is_own_order)
+        return cited > 1 && (has_cue || (is_short && contains_any(words, {" and ", " и ", " і ", " та "})));
+    return cited > 1 || (cited == 1 && has_cue && is_short);
+}
+
+// GIFT and Stepik have no labels, so authors type them into the options.
+bool has_typed_labels(const question& q, option_order order)
+{
+    for (std::size_t n = 0; n < q.options.size(); ++n) {
+        const auto text = input::fold_for_comparison(q.options[n].text);
+        const auto label = folded_label(order, n);
+        if (!text.starts_with(label + ") ") && !text.starts_with(label + ". ") &&
+            !text.starts_with("(" + label + ") "))
+            return false;
+    }
+    return true;
+}
+
+} // namespace
+
+option_order detect_option_order(const question& q, option_order own)
+{
+    if (!q.is_multiple_choice() || q.options.size() < 2 || q.options.size() > max_options)
+        return option_order::shuffled;
+    if (std::ranges::any_of(labelled_orders, [&](auto order) { return has_typed_labels(q, order); }))
+        return option_order::fixed;
+    const auto asked = spaced_words(q.text);
+    for (const auto order : labelled_orders)
+        for (std::size_t n = 0; n < q.options.size(); ++n)
+            if (cites_labels(q, n, order, order == own) || names_label(asked, folded_label(order, n)))
+                return own == option_order::fixed ? order : own;
+    const bool has_position =
+        contains_any(asked, {" first option", " last option", " первый вариант", " последний вариант",
+                                " перший варіант", " останній варіант"}) ||
+        std::ranges::any_of(
+            q.options, [](const option& o) { return speaks_of_position(spaced_words(o.text)); });
+    return has_position ? own : option_order::shuffled;
+}
+
+void keep_option_references(question_draft& d, const std::vector<std::string>& labels)
+{
+    auto& q = d.parsed;
+    auto own = option_order::fixed;
+    for (const auto order : labelled_orders)
+        if (labels.size() > 1 && labels[1] == folded_label(order, 1)) // the first letters look alike
+            own = order;
+    q.order = detect_option_order(q, own);
+    if (q.order == option_order::shuffled || q.order == option_order::fixed)
+        return;
+    bool has_gap = !std::ranges::is_partitioned(q.options, [](const option& o) { return !o.text.empty(); });
+    for (std::size_t n = 0; n < labels.size(); ++n)
+        has_gap = has_gap || option_letter_index(labels[n]).value_or(n) != n;
+    if (has_gap)
+        d.reject(error_message(
+            texts::say("An option refers to other options, but one is missing or out of order.")));
+}
+
+} // namespace coursegate::rewards
