@@ -251,7 +251,7 @@ services:
       MEDIA_TOKEN: ${MEDIA_TOKEN:-development-media-token}
       MEDIA_DIR: /media
       GATE_ADDRESS: stage:8103
-      HEALTH_CHECK: ": </dev/tcp/127.0.0.1/8104"
+      HEALTH_CHECK: curl -fsS -m 10 --noproxy 127.0.0.1 http://127.0.0.1:8104/ready
     volumes: ["media:/media"]
     ports: ["127.0.0.1:${RTMP_PORT:-1935}:1935"]
     depends_on: [stage]

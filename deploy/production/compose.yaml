@@ -186,6 +186,7 @@ services:
       GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
       TELEGRAM_WEB_URL: "${TELEGRAM_WEB_URL-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
+      UNVERIFIED_EMAILS_PER_DAY: "${UNVERIFIED_EMAILS_PER_DAY-}"
       TELEGRAM_API_URL: "${TELEGRAM_API_URL-}"
       TELEGRAM_BOT_TOKEN: "${TELEGRAM_BOT_TOKEN-}"
       TELEGRAM_BOT_COURSES: "${TELEGRAM_BOT_COURSES-}"
@@ -226,6 +227,7 @@ services:
       STEPIK_LOGIN_CLIENT_SECRET: "${STEPIK_LOGIN_CLIENT_SECRET-}"
       TELEGRAM_WEB_URL: "${TELEGRAM_WEB_URL-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
+      UNVERIFIED_EMAILS_PER_DAY: "${UNVERIFIED_EMAILS_PER_DAY-}"
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"
@@ -577,7 +579,7 @@ services:
     ports: ["${RTMP_PORT:-1935}:1935"]
     healthcheck:
       <<: *seldom
-      test: ["CMD", "bash", "-c", *after_a_rest, "check", ": </dev/tcp/127.0.0.1/8104"]
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", "curl -fsS -m 10 --noproxy 127.0.0.1 http://127.0.0.1:8104/ready"]
 
   # authorizes and serves viewers: --scale edge=3
   edge:

@@ -3,6 +3,7 @@
 #include "handlers/browser_stream/routes.hpp"
 #include "handlers/chat/routes.hpp"
 #include "handlers/context.hpp"
+#include "handlers/ingest/guard_process.hpp"
 #include "handlers/nginx_callback_server.hpp"
 #include "handlers/playback_auth/routes.hpp"
 #include "handlers/player/routes.hpp"
@@ -16,10 +17,15 @@
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/inner_server.hpp"
 
+#include <string_view>
+
 int main(int argc, char** argv)
 try {
     using namespace coursegate;
     using namespace coursegate::stage;
+
+    if (argc == 2 && std::string_view(argv[1]) == "rtmp-guard")
+        run_rtmp_guard();
 
     stage_settings settings;
     runtime::slice_daemon daemon{argc, argv, "stage",

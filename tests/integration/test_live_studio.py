@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from support.media import Encoder
+from support.media import Encoder, write_certificate
 from support.programs import is_sanitized
 from support.stage import add_live_show, live_school, ingest_url
 from support.studio import Studio
@@ -26,6 +26,9 @@ BAD_SETTINGS = [  # what the studio finds, and the encoder's settings
             "more": ["-b:v", "7M", "-minrate", "7M", "-maxrate", "7M", "-bufsize", "7M", "-x264-params", "nal-hrd=cbr"],
         },
     ),
+    (["video_profile"], {"more": ["-pix_fmt", "yuv444p"]}),
+    (["audio_format"], {"more": ["-ac", "6"]}),
+    (["video_profile", "audio_format"], {"more": ["-pix_fmt", "yuv420p10le", "-profile:a", "aac_main"]}),
     (["no_sound"], {"more": ["-an"]}),
     (["audio_codec"], {"more": ["-c:a", "libmp3lame", "-ar", "44100"]}),
     (["silence"], {"more": ["-af", "volume=0"]}),
@@ -85,26 +88,7 @@ def check_origin_crash(school, studio, url):
         media.kill("origin")
         check_duration("the origin is killed → away", 10, lambda: studio.wait_for_state("away"))
     eventually(60, "the studio says that the origin is away", lambda: studio.status()["is_origin_away"], every=0.3)
-    key, certificate = str(world.log_dir / "key.pem"), str(world.log_dir / "certificate.pem")
-    subprocess.run(
-        [
-            "openssl",
-            "req",
-            "-x509",
-            "-newkey",
-            "rsa:2048",
-            "-nodes",
-            "-subj",
-            "/CN=localhost",
-            "-keyout",
-            key,
-            "-out",
-            certificate,
-        ],
-        check=True,
-        capture_output=True,
-        timeout=60,
-    )
+    certificate, key = write_certificate(world.log_dir)
     media.start_origin(RTMPS_CERTIFICATE=certificate, RTMPS_KEY=key, RTMPS_PORT=str(port))
     with Encoder(url.replace(media.rtmp_url, f"rtmps://127.0.0.1:{port}/live")):
         check_duration("the origin is back, an encoder comes by RTMPS → live", 3, lambda: studio.wait_for_state("live"))

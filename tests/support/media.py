@@ -3,9 +3,18 @@ import os
 import signal
 import subprocess
 
+from support import programs
 from support.world import ROOT, call, eventually, free_port
 
 PROGRAM = ROOT / "services" / "stage" / "media" / "coursegate-media"
+
+
+def write_certificate(folder):
+    """Returns the paths of a new self-signed certificate and its key. RSA handshakes would distort measurements."""
+    certificate, key = str(folder / "fullchain.pem"), str(folder / "privkey.pem")
+    request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost".split()
+    subprocess.run([*request, "-keyout", key, "-out", certificate], check=True, capture_output=True, timeout=60)
+    return certificate, key
 
 
 class Media:
@@ -42,6 +51,9 @@ class Media:
             ORIGIN_PORT=str(self.origin_port),
             RTMP_HOST="127.0.0.1",
             RTMP_PORT=str(self.rtmp_port),
+            RTMP_INNER_PORT=str(free_port()),
+            RTMP_HEALTH_PORT=str(free_port()),
+            PATH=f"{programs.program('stage').parent}:{os.environ['PATH']}",
             **settings,
         )
 
@@ -61,6 +73,11 @@ class Media:
             },
         )
         return f"http://127.0.0.1:{port}"
+
+    def workers(self, name, title="nginx: worker"):
+        """The process IDs within one origin or edge."""
+        search = ["pgrep", "-s", str(self.world.processes[name].pid), "-f", f"^{title}"]
+        return [int(pid) for pid in subprocess.run(search, capture_output=True, timeout=60).stdout.split()]
 
     def kill(self, name):
         """kill -9 of nginx with its workers."""

@@ -15,6 +15,7 @@ class Media:
     def __init__(self, folder, token):
         self.folder, self.token = folder / "media", token
         self.gate_port, self.origin_port, self.edge_port, self.rtmp_port = map(reserve_port, (8103, 8104, 8105, 1935))
+        self.rtmp_inner_port, self.rtmp_health_port = map(reserve_port, (1937, 1938))
         edge, rtmp = f"http://127.0.0.1:{self.edge_port}", f"rtmp://127.0.0.1:{self.rtmp_port}/live"
         self.for_program = {
             "web-gateway": {"MEDIA_URL": edge},
@@ -38,6 +39,8 @@ class Media:
                 "ADMIN_PORT": str(self.origin_port),
                 "RTMP_HOST": "127.0.0.1",
                 "RTMP_PORT": str(self.rtmp_port),
+                "RTMP_INNER_PORT": str(self.rtmp_inner_port),
+                "RTMP_HEALTH_PORT": str(self.rtmp_health_port),
             },
             "edge": {
                 "ORIGIN_ADDRESS": f"127.0.0.1:{self.origin_port}",

@@ -204,7 +204,7 @@ class System:
 
     def start_daemons(self, programs):
         """Returns when all instances of these programs are ready."""
-        new = self.media.start(os.environ["PATH"], self.logs) if "stage" in programs else []
+        new = self.media.start(f"{self.programs}:{os.environ['PATH']}", self.logs) if "stage" in programs else []
         new += [Daemon(self.programs / name, *instance) for name in programs for instance in self.instances[name]]
         self.daemons += new
         for daemon in new:

@@ -109,7 +109,11 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Gi}}} # 
 apiVersion: v1
 kind: Service
 metadata: {name: rtmp}
-spec: {type: LoadBalancer, selector: {daemon: stage-media}, ports: [{name: rtmp, port: 1935}]}
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local # keeps the senders' addresses, by which the RTMP guard shares its connections
+  selector: {daemon: stage-media}
+  ports: [{name: rtmp, port: 1935}]
 ---
 # The origin serves while the stage in its pod restarts.
 apiVersion: v1

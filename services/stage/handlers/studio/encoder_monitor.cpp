@@ -2,6 +2,7 @@
 // immediately; the loop covers lost callbacks.
 #include "clients/child_process.hpp"
 #include "clients/origin_client.hpp"
+#include "domain/ingest/rtmp_preamble.hpp"
 #include "handlers/studio/routes.hpp"
 #include "storage/studio/encoder_state.hpp"
 
@@ -44,6 +45,26 @@ catch (const site::request_error&) {
     return std::nullopt;
 }
 
+void count_publish_request(bool is_admitted)
+{
+    metrics::get_counter("coursegate_encoders_total", "Publish requests from encoders",
+        {{"outcome", is_admitted ? "admitted" : "refused"}})
+        .increment();
+}
+
+// The RTMP guard asks this before nginx sees an encoder. The stream does not change until nginx's own callback.
+async::task<http::response> handle_key_check(const context& ctx, http::request& request)
+{
+    const auto key = parse_stream_key(request.body);
+    auto body = [&](db::transaction& tx) {
+        return key && is_stream_key_valid(tx, ctx.keys, key->show_id, key->secret);
+    };
+    if (co_await ctx.db.transact(body))
+        co_return http::response::text(200, "");
+    count_publish_request(false);
+    co_return http::response::text(403, "");
+}
+
 // Every rejection is the same. A crash before COMMIT changes nothing, and the origin asks again. After COMMIT the
 // origin asks again, too, or gives up; the loop then finds that the encoder is missing.
 async::task<http::response> handle_publish_start(
@@ -56,9 +77,7 @@ async::task<http::response> handle_publish_start(
     bool is_admitted = false;
     if (call)
         is_admitted = co_await ctx.db.transact(body);
-    metrics::get_counter("coursegate_encoders_total", "Publish requests from encoders",
-        {{"outcome", is_admitted ? "admitted" : "refused"}})
-        .increment();
+    count_publish_request(is_admitted);
     if (!is_admitted)
         co_return http::response::text(403, "");
     co_await origin->disconnect_publisher(
@@ -91,9 +110,10 @@ async::task<void> measure_audio_level(const context& ctx, segments_by_name& segm
         if (files.empty())
             continue;
         std::vector<std::string> arguments{"ffmpeg", "-hide_banner", "-nostats", "-threads", "1",
-            "-protocol_whitelist", "concat,file", "-codec_whitelist", "h264,aac,mp3float", "-max_pixels",
-            "16777216", "-f", "mpegts", "-i", files, "-vn", "-af", "volumedetect", "-f", "null", "-"};
-        const auto done = co_await run_process(std::move(arguments), std::chrono::seconds(10));
+            "-filter_threads", "1", "-protocol_whitelist", "concat,file", "-codec_whitelist",
+            "h264,aac,mp3float", "-max_pixels", "16777216", "-f", "mpegts", "-i", files, "-vn", "-af",
+            "volumedetect", "-f", "null", "-"};
+        const auto done = co_await run_process(std::move(arguments));
         const auto peak = parse_peak_volume(done.errors);
         auto body = [&](db::transaction& tx) { save_audio_level(tx, name, *peak); };
         if (peak)
@@ -148,6 +168,7 @@ void start_encoder_monitor(wiring& w)
     const auto& ctx = w.ctx;
     const auto origin = std::make_shared<origin_client>(
         w.daemon.executor(), ctx.settings.origin_url, ctx.settings.media_token);
+    w.media_routes.push_back({"POST", "/hooks/check-key", std::bind_front(handle_key_check, std::cref(ctx))});
     w.media_routes.push_back(
         {"POST", "/hooks/publish", std::bind_front(handle_publish_start, std::cref(ctx), origin)});
     w.media_routes.push_back(

@@ -14,7 +14,7 @@ namespace coursegate::stage {
 
 BOOST_DESCRIBE_STRUCT(rtmp_publisher, (),
     (name, client_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, bytes,
-        keyframe_seconds))
+        keyframe_seconds, has_rare_video_profile, has_rare_audio_format))
 
 namespace {
 
@@ -82,18 +82,22 @@ void notify_signal_loss(db::transaction& tx)
 
 } // namespace
 
+bool is_stream_key_valid(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& show_id, const std::string& secret)
+{
+    const auto offered = base::to_string(show_id) + "?key=" + secret;
+    const auto s = find_stream(tx, show_id);
+    return s && base::equal_in_constant_time(offered, stream_key(tx, keys, show_id).expose()) &&
+           may_encoder_publish(*s, base::now());
+}
+
 bool authorize_encoder(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id,
     const std::string& secret, std::int64_t client_id)
 {
-    const auto offered = base::to_string(show_id) + "?key=" + secret;
-    const auto is_right = [&] {
-        return base::equal_in_constant_time(offered, stream_key(tx, keys, show_id).expose());
-    };
-    if (!find_stream(tx, show_id) || !is_right()) // an unauthorized caller takes no lock
+    if (!is_stream_key_valid(tx, keys, show_id, secret)) // an unauthorized caller takes no lock
         return false;
     const auto s = lock_stream(tx, show_id);
-    if (!is_right() ||
-        !may_encoder_publish(s, base::now())) // the key may have changed before the lock was had
+    if (!is_stream_key_valid(tx, keys, show_id, secret)) // the key may have changed before the lock was had
         return false;
     tx.exec(update_encoder_connected, show_id, client_id, s.starts_at);
     tx.exec(delete_encoder_stats, show_id);

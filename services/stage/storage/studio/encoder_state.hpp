@@ -19,8 +19,10 @@ namespace coursegate::stage {
 // The topic of commits after which the origin has to be polled soon.
 inline constexpr auto encoders_changed = "stage.encoders";
 
-// Makes the connection `client_id` the stream's only encoder. False, and nothing changed: the show is unknown, the
-// secret is wrong, or the stream takes no encoder now.
+// False: the show is unknown, the secret is wrong, or the stream takes no encoder now.
+bool is_stream_key_valid(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& show_id, const std::string& secret);
+// Makes the connection `client_id` the stream's only encoder. False, and nothing changed: the key is not valid.
 bool authorize_encoder(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id,
     const std::string& secret, std::int64_t client_id);
 // A connection has closed. Changes nothing unless the connection is the stream's present encoder.
