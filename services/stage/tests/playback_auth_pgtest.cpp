@@ -142,7 +142,7 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
             {"the last seconds", insert_viewing_sql() + end_stream_sql("4 s"), video, "(t)", "(0)"},
             {"after the end", insert_viewing_sql() + end_stream_sql("5 s"), video, "(f)", "(0)"},
             {"a batch with an unknown token and a wrong show", insert_viewing_sql(),
-                "select * from stage.authorize_edge_requests('{unknown,old,old}', array[md5('show'), md5('other'), md5('show')]::uuid[],"
+                "select nth, is_open from stage.authorize_edge_requests('{unknown,old,old}', array[md5('show'), md5('other'), md5('show')]::uuid[],"
                 " '{picture,picture,picture}', '{a,a,a}', '{b,b,b}')",
                 "(3,t)", "(2)"},
         });
@@ -156,6 +156,37 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
             {"no recording before the end", insert_viewing_sql(), recording, "", "(0)"},
             {"a pause of an hour", paused + time_ago_sql("60 min"), recording, "(t)", "(1)"},
             {"a longer pause", paused + time_ago_sql("61 min"), recording, "", "(1)"},
+        });
+}
+
+TEST_CASE("devices that play at the same time use a ticket each", "[gate]")
+{
+    live_stream stream;
+    const auto other = [](const std::string& session, const std::string& played_ago) {
+        return "insert into stage.viewings (token_hash, show_id, user_id, session_id, played_at) values"
+               " (gen_random_uuid()::text::bytea, md5('show')::uuid, md5('anna')::uuid, md5('" +
+               session + "')::uuid, " + time_ago_sql(played_ago) + ");";
+    };
+    const auto phone = insert_viewing_sql();
+    const auto laptop = other("laptop", "2 s");
+    const auto play = edge_request_sql("picture");
+    testkit::check_sql_cases(stream, "stage", "select max(tickets) from stage.v_watchers",
+        {
+            {"one device", phone, play, "(t)", "(1)"},
+            {"two devices", phone + laptop, play, "(t)", "(2)"},
+            {"three devices", phone + laptop + other("tablet", "1 s"), play, "(t)", "(3)"},
+            {"one device after the other", phone + other("laptop", "1 min"), play, "(t)", "(1)"},
+            {"a reloaded page", phone + other("phone", "2 s"), play, "(t)", "(1)"},
+            {"two players that share a session",
+                insert_viewing_sql("played_at = " + time_ago_sql("4 s")) + other("phone", "2 s"), play, "(t)",
+                "(2)"},
+            {"two devices are allowed per ticket", insert_viewing_sql("devices_per_ticket = 2") + laptop,
+                play, "(t)", "(1)"},
+            {"the second device has left",
+                phone + laptop + play + "; delete from stage.viewings where token_hash <> 'old'", play, "(t)",
+                "(2)"},
+            {"a recording", phone + laptop + end_stream_sql("1 h"), edge_request_sql("recording"), "(t)",
+                "(2)"},
         });
 }
 

@@ -27,7 +27,7 @@ struct pending_auth
 {
     edge_auth_request query;
     async::signal completed;
-    edge_auth_status decision = edge_auth_status::unavailable;
+    edge_auth_decision decision{};
 };
 
 // nullopt: no edge of ours has written these headers.
@@ -48,14 +48,16 @@ std::optional<edge_auth_request> parse_edge_auth_request(const http::headers& al
 http::response edge_auth_response(const pending_auth& q)
 {
     http::response out;
-    out.status = static_cast<int>(q.decision);
+    out.status = static_cast<int>(q.decision.status);
+    if (q.decision.status == edge_auth_status::allowed)
+        out.headers.set("X-Device-Slot", q.decision.device_slot);
     metrics::get_counter("coursegate_gate_questions_total",
         "Playback token authorization requests from edge servers.", {{"status", std::to_string(out.status)}})
         .increment();
     const std::string kept = q.query.purpose == "chat" ? "max-age=7" : "max-age=3";
-    if (q.decision != edge_auth_status::unavailable)
+    if (q.decision.status != edge_auth_status::unavailable)
         out.headers.set("Cache-Control",
-            (q.decision == edge_auth_status::allowed ? kept : "max-age=1") + ", stale-if-error=45");
+            (q.decision.status == edge_auth_status::allowed ? kept : "max-age=1") + ", stale-if-error=45");
     return out;
 }
 

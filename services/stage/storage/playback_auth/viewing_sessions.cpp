@@ -27,9 +27,10 @@ constexpr db::statement call_authorize_edge_requests{
 
 constexpr db::statement move_viewed_minutes{"stage.move_viewed_minutes", R"(
     with gone as (delete from stage.viewed_minutes where user_id = $1 returning *)
-    insert into stage.viewed_minutes as m (show_id, user_id, minute, seconds)
-    select show_id, coalesce($2, (select gen_random_uuid())), minute, seconds from gone
-    on conflict (show_id, user_id, minute) do update set seconds = least(m.seconds + excluded.seconds, 60))"};
+    insert into stage.viewed_minutes as m (show_id, user_id, minute, seconds, tickets)
+    select show_id, coalesce($2, (select gen_random_uuid())), minute, seconds, tickets from gone
+    on conflict (show_id, user_id, minute) do update
+    set seconds = least(m.seconds + excluded.seconds, 60), tickets = m.tickets + excluded.tickets)"};
 constexpr db::statement delete_viewings_of{"stage.delete_viewings_of", R"(
     with counts as (delete from stage.token_counts where user_id = $1)
     delete from stage.viewings where user_id = $1)"};
@@ -80,7 +81,7 @@ void end_invalid_viewings(db::transaction& tx, const base::uuid& show_id, int de
     tx.exec(call_end_invalid_viewings, show_id, devices_per_ticket);
 }
 
-std::vector<edge_auth_status> authorize_edge_requests(
+std::vector<edge_auth_decision> authorize_edge_requests(
     db::transaction& tx, const std::vector<edge_auth_request>& requests)
 {
     std::vector<std::string> hashes, purposes, networks, programs;
@@ -92,11 +93,12 @@ std::vector<edge_auth_status> authorize_edge_requests(
         networks.push_back(q.network);
         programs.push_back(q.user_agent);
     }
-    std::vector<edge_auth_status> out(requests.size(), edge_auth_status::denied);
+    std::vector<edge_auth_decision> out(requests.size(), {edge_auth_status::denied});
     for (const auto& row : tx.exec(call_authorize_edge_requests, db::bytea_array_param(hashes), shows,
              purposes, networks, programs))
-        out.at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1)) =
-            db::get<bool>(row, "is_open") ? edge_auth_status::allowed : edge_auth_status::no_video;
+        out.at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1)) = {
+            db::get<bool>(row, "is_open") ? edge_auth_status::allowed : edge_auth_status::no_video,
+            db::get<std::string>(row, "device_slot")};
     return out;
 }
 

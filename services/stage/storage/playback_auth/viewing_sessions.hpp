@@ -71,8 +71,14 @@ enum class edge_auth_status
     unavailable = 503, // PostgreSQL has not responded
 };
 
-// Returns a status for each request, and records the heartbeat and watch time. One statement.
-std::vector<edge_auth_status> authorize_edge_requests(
+struct edge_auth_decision
+{
+    edge_auth_status status = edge_auth_status::unavailable;
+    std::string device_slot{}; // edges count open requests under this name; empty if denied
+};
+
+// Returns a decision for each request, and records the heartbeat and watch time. One statement.
+std::vector<edge_auth_decision> authorize_edge_requests(
     db::transaction& tx, const std::vector<edge_auth_request>& requests);
 
 void merge_user_viewings(db::transaction& tx, const base::uuid& from, const base::uuid& to);
