@@ -110,6 +110,17 @@ def assert_stream_works(site):
     assert not re.findall(r".*/media/[A-Za-z0-9_-]{44}/", logs.stdout + logs.stderr), "a log has a viewer's token"
 
 
+def assert_proxy_logs_no_secret(site):
+    """A proxy says the most about a request that it cannot pass on."""
+    url = f"{site.url}/T/s3cr3t"
+    site.compose("stop", "web-gateway")
+    assert re.match(r"HTTP/\S+ 50[24]", run("curl", "-ksi", "--max-time", 90, "--referer", url, url))
+    site.compose("start", "web-gateway")
+    logs = site.attempt("logs", site.proxy)
+    assert logs.returncode == 0 and "s3cr3t" not in logs.stdout + logs.stderr
+    assert_site_responds(site)
+
+
 def assert_least_privilege(site):
     limits = run("docker", "inspect", "-f", LIMITS, *site.compose("ps", "-q").split())
     for line in limits.splitlines():
@@ -129,6 +140,7 @@ def start_and_check(site):
     assert "https://localhost/login/link" in site.ctl("admin", "--email", "olga@example.org")
     assert_stream_works(site)
     assert_least_privilege(site)
+    assert_proxy_logs_no_secret(site)
 
     site.compose("rm", "-sf", "caddy")
     site.use_nginx()

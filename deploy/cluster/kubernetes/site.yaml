@@ -7,6 +7,7 @@ metadata:
   annotations:
     traefik.ingress.kubernetes.io/router.entrypoints: websecure
     traefik.ingress.kubernetes.io/router.tls: "true"
+    traefik.ingress.kubernetes.io/router.observability.accesslogs: "false" # URLs hold sign-in links and ticket codes
 spec:
   ingressClassName: traefik
   tls: [{hosts: [learn.example.org], secretName: site-certificate}]
