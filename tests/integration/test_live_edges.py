@@ -14,11 +14,12 @@ import subprocess
 import pytest
 
 from support.box_office import add_person, buy
-from support.media import PROGRAM, Encoder
+from support.media import PROGRAM, Encoder, write_certificate
 from support.programs import is_sanitized
+from support.proxies import production_nginx
 from support.stage import add_live_show, live_school, ingest_url
 from support.viewers import create_viewers
-from support.world import ROOT, World, call, eventually, free_port, wait
+from support.world import World, call, eventually, free_port, wait
 
 pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(20 * 60)]
 
@@ -68,6 +69,7 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
     second, and the cores that each list of processes in `watched` uses. A failed request is an error, unless the
     edges get too many on purpose."""
     folder, runs = school.world.log_dir, []
+    offsets = {path: path.stat().st_size for path in folder.glob("*.failures")}
     (folder / "viewer.lua").write_text(VIEWER)
     for n, (url, viewers) in enumerate(audiences.items()):
         (folder / f"viewers{n}").write_text(
@@ -106,7 +108,9 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
     for output in [run.communicate(timeout=120)[0] for run in runs]:
         failed = re.search(r"Non-2xx.*: (\d+)", output)
         if not is_too_many:
-            assert not failed and "Socket errors" not in output, f"viewers were refused or cut off:\n{output}"
+            assert (
+                not failed and "Socket errors" not in output
+            ), f"viewers were refused or cut off:\n{output}{failures_since(offsets)}"
         requests = float(re.search(r"Requests/sec: +([\d.]+)", output)[1]) - int(failed[1] if failed else 0) / (
             WARM_SECONDS + SECONDS
         )
@@ -116,15 +120,34 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
     return served, bits, cores
 
 
-def start_edge(school, name, **settings):
-    """With its cache in memory, as in the package and in Compose."""
-    return school.media.start_edge(name, RUNTIME_DIRECTORY=f"{CACHES}/{name}", **settings)
+def failure_log(school, name):
+    """nginx directives that write each failed request and nginx's reason to NAME.failures. 499 is wrk hanging up."""
+    path = school.world.log_dir / f"{name}.failures"
+    return f"""
+        map $status $has_failed {{ default 1; 200 0; 204 0; 301 0; 499 0; }}
+        log_format failed '$time_iso8601 *$connection $status $uri seconds=$request_time upstream=$upstream_status'
+            ' connect=$upstream_connect_time cache=$upstream_cache_status limit=$limit_conn_status';
+        access_log {path} failed if=$has_failed;
+        error_log {path} error;"""
 
 
-def start_edge_without_gate(school, name, **settings):
+def failures_since(offsets):
+    """The first new lines of each log. `offsets` has their earlier sizes."""
+    return "\n".join(
+        f"{path.name}: {line}"
+        for path, offset in offsets.items()
+        for line in path.read_bytes()[offset:].decode().splitlines()[:60]
+    )
+
+
+def start_edge(school, name, has_gate=True, **settings):
+    """With a log of failures, and with its cache in memory, as in the package and in Compose."""
     copy = shutil.copytree(PROGRAM.parent, school.world.log_dir / f"{name}-program")
-    (copy / "edge.conf").write_text((copy / "edge.conf").read_text().replace("auth_request /may-watch;", ""))
-    return start_edge(school, name, program=copy / PROGRAM.name, **settings)
+    program, configuration = copy / PROGRAM.name, copy / "edge.conf"
+    program.write_text(program.read_text().replace("access_log off;", ""))
+    text = configuration.read_text().replace("\n  server {", failure_log(school, name) + "\n  server {")
+    configuration.write_text(text if has_gate else text.replace("auth_request /may-watch;", ""))
+    return school.media.start_edge(name, program=program, RUNTIME_DIRECTORY=f"{CACHES}/{name}", **settings)
 
 
 def measure_costs(school, show, peer):
@@ -161,57 +184,16 @@ def measure_costs(school, show, peer):
 def measure_https(school, show):
     """Returns the viewers of an edge with the gate, as a share of those of the same nginx without the gate."""
     world, folder, plain, secure = school.world, school.world.log_dir, free_port(), free_port()
-    subprocess.run(
-        [
-            "openssl",
-            "req",
-            "-x509",
-            "-newkey",
-            "ec",
-            "-pkeyopt",
-            "ec_paramgen_curve:P-256",
-            "-nodes",
-            "-subj",
-            "/CN=localhost",
-            "-keyout",
-            folder / "privkey.pem",
-            "-out",
-            folder / "fullchain.pem",
-        ],
-        check=True,
-        capture_output=True,
-        timeout=60,
-    )
-    text = (ROOT / "deploy/production/nginx.conf").read_text()
-    temporary = "".join(
-        f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-    )
-    for theirs, ours in (
-        ("/var/run", folder),
-        ("/etc/nginx/certificates", folder),
-        ("listen 80", f"listen 127.0.0.1:{plain}"),
-        ("listen 443", f"listen 127.0.0.1:{secure}"),
+    write_certificate(folder)
+    proxy = production_nginx(
+        folder,
+        plain,
+        secure,
         ("edge:8105", school.media.edge_url.removeprefix("http://")),
         ("$remote_addr", "$http_x_forwarded_for"),
-        ("server_tokens off;", "access_log off;" + temporary),
-    ):
-        text = text.replace(theirs, str(ours))
-    (folder / "proxy.conf").write_text(text)
-    world.start_program(
-        "proxy",
-        [
-            "prlimit",
-            "--nofile=20000",
-            "/usr/sbin/nginx",
-            "-e",
-            "stderr",
-            "-g",
-            "daemon off;",
-            "-c",
-            folder / "proxy.conf",
-        ],
-        None,
+        ("error_log stderr emerg;", failure_log(school, "proxy")),
     )
+    world.start_program("proxy", ["prlimit", "--nofile=20000", *proxy], None)
     eventually(60, "the proxy responds", lambda: call(f"http://127.0.0.1:{plain}", "GET", "/")[0] == 301)
     (served,), _, (proxy, edge) = watch(
         school,
@@ -224,7 +206,7 @@ def measure_https(school, show):
     certificate = {"EDGE_CERTIFICATE": str(folder / "fullchain.pem"), "EDGE_KEY": str(folder / "privkey.pem")}
     urls = {
         "secure": start_edge(school, "secure", **certificate),
-        "secure-peer": start_edge_without_gate(school, "secure-peer", **certificate),
+        "secure-peer": start_edge(school, "secure-peer", has_gate=False, **certificate),
     }
     audiences = {url.replace("http:", "https:"): create_viewers(school, show, VIEWERS // 2) for url in urls.values()}
     rounds = []
@@ -309,7 +291,7 @@ def test_viewers_are_cheap_and_edges_scale():
             eventually(
                 60, "the stream has a playlist", (school.media.folder / "hls" / show["show_id"] / "index.m3u8").exists
             )
-            peer = start_edge_without_gate(school, "peer")
+            peer = start_edge(school, "peer", has_gate=False)
             in_all, at_edge = measure_costs(school, show, peer)
             share = measure_https(school, show)
             can_limit = os.access("/sys/fs/cgroup", os.W_OK)
