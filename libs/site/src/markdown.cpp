@@ -1,6 +1,7 @@
 #include "coursegate/site/markdown.hpp"
 
 #include "coursegate/input/safe_link.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -14,28 +15,13 @@ namespace {
 // (CVE-2023-22484, CVE-2023-22486), and each ">" can be a quotation of its own.
 constexpr std::ptrdiff_t max_brackets = 500;
 
-std::string_view take_line(std::string_view& text)
-{
-    const auto line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    return line;
-}
-
 } // namespace
 
 std::string validate_markdown(std::string_view text, const std::string& field, std::size_t limit)
 {
-    std::string out;
-    bool has_gap = false;
-    while (!text.empty()) {
-        const auto typed = take_line(text);
-        const auto line = validate_form_line(typed, field, limit);
-        if (!line.empty() && !out.empty())
-            out += (has_gap ? "\n\n" : "\n") +
-                   std::string(std::min<std::size_t>(typed.find_first_not_of(' '), 12), ' ');
-        out += line;
-        has_gap = line.empty();
-    }
+    if (!is_utf8(text))
+        throw invalid(field, "Must be valid UTF-8 text.");
+    auto out = input::clean_lines(text);
     if (utf8_length(out) > limit)
         throw validation_error(field, texts::say("This text is too long. The limit is {most} characters."),
             {{"most", std::to_string(limit)}});

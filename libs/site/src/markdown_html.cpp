@@ -1,60 +1,48 @@
 #include "coursegate/site/markdown.hpp"
 
-#include <cmark.h>
+#include "markdown_document.hpp"
 
+#include "coursegate/site/html_entity.hpp"
+#include "coursegate/site/plain_text.hpp"
+
+#include <algorithm>
+#include <cctype>
 #include <cstdlib>
 #include <memory>
-#include <vector>
 
 namespace coursegate::site {
 namespace {
 
-std::vector<cmark_node*> nodes_below(cmark_node* root)
+bool is_inside_link(cmark_node* node)
 {
-    const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> walk(cmark_iter_new(root), cmark_iter_free);
-    std::vector<cmark_node*> out;
-    for (auto event = cmark_iter_next(walk.get()); event != CMARK_EVENT_DONE;
-        event = cmark_iter_next(walk.get()))
-        if (event == CMARK_EVENT_ENTER)
-            out.push_back(cmark_iter_get_node(walk.get()));
-    return out;
+    while (node != nullptr && cmark_node_get_type(node) != CMARK_NODE_LINK)
+        node = cmark_node_parent(node);
+    return node != nullptr;
 }
 
-void replace_by_children(cmark_node* node)
+// Telegram and mail programs make a link of a bare URL, so a page does too.
+void link_bare_urls(cmark_node* text)
 {
-    while (auto* child = cmark_node_first_child(node))
-        cmark_node_insert_before(node, child);
-    cmark_node_free(node);
-}
-
-// A course on HTML names tags in its description.
-void replace_by_text(cmark_node* html)
-{
-    auto* text = cmark_node_new(CMARK_NODE_TEXT);
-    cmark_node_set_literal(text, cmark_node_get_literal(html));
-    auto* shown = text;
-    if (cmark_node_get_type(html) == CMARK_NODE_HTML_BLOCK) {
-        shown = cmark_node_new(CMARK_NODE_PARAGRAPH);
-        cmark_node_append_child(shown, text);
-    }
-    cmark_node_insert_before(html, shown);
-    cmark_node_free(html);
+    const std::string_view literal = cmark_node_get_literal(text);
+    if (literal.find("://") == literal.npos || is_inside_link(text))
+        return;
+    auto* const html = cmark_node_new(CMARK_NODE_CUSTOM_INLINE);
+    cmark_node_set_on_enter(html, plain_text_to_html(literal).c_str());
+    cmark_node_replace(text, html);
+    cmark_node_free(text);
 }
 
 } // namespace
 
 std::string markdown_to_html(std::string_view text, int heading_level)
 {
-    const std::unique_ptr<cmark_node, decltype(&cmark_node_free)> root(
-        cmark_parse_document(text.data(), text.size(), CMARK_OPT_VALIDATE_UTF8), cmark_node_free);
-    for (auto* node : nodes_below(root.get())) {
+    const markdown_document document(text);
+    for (auto* node : document.nodes()) {
         const auto type = cmark_node_get_type(node);
         if (type == CMARK_NODE_HEADING)
             cmark_node_set_heading_level(node, heading_level);
-        else if (type == CMARK_NODE_HTML_BLOCK || type == CMARK_NODE_HTML_INLINE)
-            replace_by_text(node);
-        else if (type == CMARK_NODE_IMAGE)
-            replace_by_children(node);
+        else if (type == CMARK_NODE_TEXT)
+            link_bare_urls(node);
         else if (type == CMARK_NODE_LINK) {
             const std::string_view url = cmark_node_get_url(node);
             if (!cmark_node_first_child(node) || (!is_web_url(url) && !url.starts_with("mailto:")))
@@ -63,8 +51,20 @@ std::string markdown_to_html(std::string_view text, int heading_level)
     }
     // People who press Enter mean a new line.
     const std::unique_ptr<char, decltype(&std::free)> html(
-        cmark_render_html(root.get(), CMARK_OPT_HARDBREAKS), std::free);
+        cmark_render_html(document.root(), CMARK_OPT_HARDBREAKS), std::free);
     return html.get();
+}
+
+std::string decode_html_entity(std::string_view name)
+{
+    if (!std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) != 0 || c == '#'; }))
+        return {};
+    const auto entity = "&" + std::string(name) + ";";
+    const std::unique_ptr<cmark_node, decltype(&cmark_node_free)> root(
+        cmark_parse_document(entity.data(), entity.size(), CMARK_OPT_DEFAULT), cmark_node_free);
+    const char* const text =
+        cmark_node_get_literal(cmark_node_first_child(cmark_node_first_child(root.get())));
+    return text == nullptr || text == entity ? "" : text;
 }
 
 } // namespace coursegate::site

@@ -12,8 +12,6 @@
 namespace coursegate::site {
 namespace {
 
-constexpr std::size_t max_indentation = 24;
-
 // The link in a word, without the brackets and the punctuation of the sentence around it; empty if there is none.
 std::string_view link_in_word(std::string_view word)
 {
@@ -29,17 +27,7 @@ std::string validate_plain_text(std::string_view text, const std::string& field,
 {
     if (!is_utf8(text))
         throw invalid(field, "Must be valid UTF-8 text.");
-    std::string out;
-    for (bool has_gap = false; !text.empty();) {
-        const auto typed = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(typed.size() + 1, text.size()));
-        const auto line = input::clean_text(typed);
-        if (!line.empty() && !out.empty())
-            out += (has_gap ? "\n\n" : "\n") +
-                   std::string(std::min(typed.find_first_not_of(' '), max_indentation), ' ');
-        out += line;
-        has_gap = line.empty();
-    }
+    auto out = input::clean_lines(text);
     if (out.empty())
         throw invalid(field, input::error_message{std::string(texts::say("Enter some text first.")), {}});
     if (utf8_length(out) > limit)

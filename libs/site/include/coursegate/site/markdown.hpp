@@ -1,4 +1,4 @@
-// Authors' formatted texts: CommonMark as it is typed, stored and shown. cmark renders it.
+// Authors' formatted texts: the Markdown dialect of every editor (README.md, "Markdown"). Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -15,6 +15,12 @@ std::string validate_markdown(std::string_view text, const std::string& field, s
 // HTML that a page may insert unescaped. Typed HTML is shown as text, an image as its description, a link that is not
 // http, https or mailto as its text. Each heading has the level `heading_level`.
 std::string markdown_to_html(std::string_view text, int heading_level);
+
+// The text without markup. A link's URL follows it in parentheses.
+std::string markdown_to_text(std::string_view text);
+
+// Markdown in which no character of `plain` is markup.
+std::string escape_markdown(std::string_view plain);
 
 // Whether the whole text is one http or https URL.
 bool is_web_url(std::string_view text);
