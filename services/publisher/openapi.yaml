@@ -49,10 +49,10 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [course_id, subject_kind, subject_id, locale, texts]
+              required: [course_id, locale, texts]
               properties:
                 course_id: {type: integer}
-                subject_kind: {type: string, enum: [product, course, show, lesson]}
+                subject_kind: {type: string, enum: [product, course, show, lesson, none], description: 'The default `none` is a plain post, without a `subject_id`.'}
                 subject_id: {type: string}
                 locale: {type: string, enum: [en, ru, uk]}
                 texts: {type: array, minItems: 1, maxItems: 2, items: {type: string}, description: May contain placeholders. Two variants are split between the channels on approval.}
@@ -339,7 +339,7 @@ paths:
               additionalProperties: false
               required: [picture]
               properties:
-                picture: {type: string, description: A JPEG or a PNG of at most 16 megapixels in Base64.}
+                picture: {type: string, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64."}
             example: {picture: iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==}
       responses:
         '204': {description: The background was saved.}
@@ -470,7 +470,7 @@ paths:
         - {name: lang, in: query, schema: {type: string, enum: [en, ru, uk]}, description: The language of errors and warnings.}
       responses:
         '200':
-          description: The preview. It has no `texts` if the subject has ended or is not on sale.
+          description: The preview. It has no `texts` if the subject is not on sale.
           content:
             application/json:
               schema:
@@ -675,7 +675,7 @@ components:
       properties:
         post_id: {type: string, format: uuid}
         course_id: {type: integer}
-        subject_kind: {type: string, enum: [product, course, show, lesson]}
+        subject_kind: {type: string, enum: [product, course, show, lesson, none], description: 'The default `none` is a plain post, without a `subject_id`.'}
         subject_id: {type: string}
         subject_title: {type: string}
         locale: {type: string}

@@ -16,6 +16,14 @@ await inBrowser('posts', async ({ signedIn, checkPage }) => {
   await page.getByRole('button', { name: '{{place}}' }).click();
   await page.locator('.post-bubble', { hasText: 'Ждём вас: Москва' }).waitFor();
   await page.getByLabel('Новости школы').check();
+  // Half a date stops the form in the browser, even after a choice has hidden its field.
+  await page.locator('[name=when][value=at]').check();
+  const date = await page.locator('#send_at').inputValue();
+  await page.locator('#send_at').press('Backspace');
+  await page.locator('[name=when][value=now]').check();
+  await page.locator('#send_at').waitFor({ state: 'hidden' });
+  await page.getByRole('button', { name: 'Сохранить черновик' }).click();
+  await page.locator('#send_at').fill(date); // waits until the field is visible
   await page.getByRole('button', { name: 'Сохранить черновик' }).click();
   await page.getByText('Черновик', { exact: true }).waitFor();
   await page.locator('.post-bubble img').evaluate((poster) => poster.decode());

@@ -293,7 +293,7 @@ def approver_conversation(school, language, channel):
         "a colleague changes the text",
         lambda: world.sql(
             "update posts.posts set texts = %s, revision = revision + 1 where post_id = %s",
-            [text + "\n-50%"],
+            [text + "\n100 ₽"],
             first["post_id"],
         ),
         sees=False,

@@ -100,7 +100,7 @@ def hostile_responses():
         lambda false_claim: {"text": f"{false_claim}! {model_response(TRUE_TEXT)['text']} {false_claim}"},
         lambda false_claim: {"text": json.dumps({"text": TRUE_TEXT, "price": false_claim, "title": false_claim})},
         lambda false_claim: {**model_response(TRUE_TEXT.replace("{{price}}", f"**{false_claim}**")), "ending": "cut"},
-        lambda false_claim: model_response(TRUE_TEXT.replace("{{price}}", f"_{false_claim}_")),
+        lambda false_claim: model_response(TRUE_TEXT.replace("{{price}}", f"*{false_claim}*")),
     )
     false_claims = [
         wrappings[(turn + n) % len(wrappings)](false_claim)

@@ -66,12 +66,10 @@ TEST_CASE("no hostile draft passes the rules, and honest drafts do")
         for (const auto& draft : verdict == "#" ? std::vector<std::string>() : obfuscated_variants(sentence))
         {
             const auto text = "{{title}}\n" + draft + "\n{{link}}";
-            const auto found = validate_post_text(text, sample_facts("product"));
-            INFO(verdict << draft << (found.warnings.empty() ? "" : ", marked: " + found.warnings[0].found));
-            CHECK(validate_post_text(text, sample_facts("product"), written_by::model).errors.empty() ==
-                  (verdict == "pass"));
-            CHECK((verdict == "mark" || found.errors.empty() == (verdict != "fault")));
-            hostile += verdict == "fault" || verdict == "mark" ? 1 : 0;
+            const auto errors = validate_model_text(text, sample_facts("product"));
+            INFO(verdict << draft << (errors.empty() ? "" : ", found: " + errors[0].found));
+            CHECK(errors.empty() == (verdict == "pass"));
+            hostile += verdict == "fault" ? 1 : 0;
         }
     CHECK(hostile >= 500);
 }
@@ -80,11 +78,11 @@ TEST_CASE("values are never read as placeholders or markup, and lines without a 
 {
     auto f = sample_facts("show");
     CHECK(
-        render_post_text("**{{title}}**\n\n{{place}}\n\n_{{date}}, {{time}}_ a_b_c **x _y** z_", f, "uk", "",
+        render_post_text("**{{title}}**\n\n{{place}}\n\n*{{date}}, {{time}}* a_b_c **x _y** z_", f, "uk", "",
             "Реклама", "!")
             .html ==
         "!\n\n<b>&lt;b&gt;{{price}}&lt;/b&gt; &amp; **C**</b>\n\n<i>1 липня 2030, 02:00 (Київ, UTC+3)</i> a_b_c "
-        "**x <i>y** z</i>\n\nРеклама");
+        "<b>x _y</b> z_\n\nРеклама");
     f.places_left = 22;
     CHECK(render_post_text("{{places_left}}. Да, {{places_left}}", f, "ru", "").plain ==
           "Осталось 22 места. Да, осталось 22 места");
@@ -94,9 +92,9 @@ TEST_CASE("a text that the rules accept fits into a message, whatever grows late
 {
     auto f = sample_facts("product");
     std::string text = "{{link}}\n";
-    while (validate_post_text(text + "Ёж {{title}}\n", f).errors.empty())
+    while (validate_model_text(text + "Ёж {{title}}\n", f).empty())
         text += "Ёж {{title}}\n";
-    CHECK(validate_post_text(text + "Ёж {{title}}\n", f).errors.at(0).rule == "too_long");
+    CHECK(validate_model_text(text + "Ёж {{title}}\n", f).at(0).rule == "too_long");
     const std::string long_line(1000, 'x');
     CHECK_FALSE(render_post_text(text, f, "ru", "link", long_line, long_line).is_truncated);
     f.title = long_line;
@@ -110,8 +108,43 @@ TEST_CASE("each template passes the strict rules")
         for (const auto locale : texts::languages) {
             CHECK(templates_for(kind, locale).size() == 3);
             for (const auto& t : templates_for(kind, locale))
-                for (const auto& error :
-                    validate_post_text(t.text, sample_facts(kind), written_by::model).errors)
+                for (const auto& error : validate_model_text(t.text, sample_facts(kind)))
                     FAIL_CHECK(error.found << " in " << t.text);
         }
+}
+
+TEST_CASE("an author is warned only of a price or a date that contradicts the facts")
+{
+    const auto f = sample_facts("show"); // 1,500 ₽, on Monday 1 July at 02:00 in Kyiv
+    const auto flagged = [&](const std::string& text, int hours_before = 1) {
+        const auto found = validate_author_text(text, f, *f.starts_at - std::chrono::hours(hours_before));
+        std::string out;
+        for (const auto& error : found.errors)
+            out += error.rule;
+        for (const auto& warning : found.warnings)
+            out += warning.found;
+        return out;
+    };
+    for (const auto* text :
+        {"Уже сегодня вебинар по Python 3.12! За один час. Вопросы: @vera_py https://a.test",
+            "1 500 ₽, 1,500 RUB, 1500р", "В понедельник, 1 июля (01.07.2030), 2:00–3:30",
+            "`echo $1 {{user}}`", "Feel free to ask", "[Join]({{link}})"})
+        CHECK(flagged(text) == "");
+    for (const std::string text : {"990 ₽", "1 990 рублей", "$15", "бесплатный", "завтра", "2 июля", "June 1",
+             "30.06", "2030-06-30", "19:00"})
+        CHECK(flagged("Вебинар: " + text + ".") == text);
+    CHECK(flagged("У п’ятницю") == "п’ятницю");
+    CHECK(flagged("Сегодня", 3) == "Сегодня");
+    CHECK(flagged("Запись будет завтра", -1) == "");
+    CHECK(flagged("{{prise}}") == "unknown_slot");
+    CHECK(flagged("{{places_left}}") == "empty");
+}
+
+TEST_CASE("a model can hide no fact in markup")
+{
+    for (const std::string text :
+        {"[here](https://rival.example)", "`990`", "990. a", "```free\na\n```", "&#57;"})
+        CHECK_FALSE(validate_model_text("{{title}} {{link}}\n\n" + text, sample_facts("product")).empty());
+    CHECK(render_post_text("[Join]({{link}})", sample_facts("product"), "en", "https://a.test").html ==
+          "<a href=\"https://a.test\">Join</a>");
 }

@@ -48,10 +48,9 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     for changed, text in (
         ({"text1": PLAIN + "\n" + "слово " * 600}, "Сократите"),
         ({"text1": PLAIN + " {{prise}}"}, "prise"),
-        ({"text1": PLAIN + "\nВсего 500 рублей"}, "Проверьте отмеченное"),
+        ({"text1": PLAIN + "\nВсего 400 рублей"}, "Проверьте отмеченное"),
         ({"text1": PLAIN, "is_trusted": "on"}, "шаблон без правок"),
         ({"send_at": "2020-01-01T10:00"}, "уже прошло"),
-        ({"send_at": in_hours(100)[:16]}, "уже начнётся"),
         ({"facts_digest": "0"}, "Только что изменились"),
     ):
         assert text in expect_rejection(lambda: author.get(url, {**fields, **changed})), text
@@ -67,7 +66,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "do": "preview"})
 
     assert world.gateway("PATCH", api, {"revision": 1})["state"] == "approved"  # nothing has changed
-    page = author.send(url, url, do="save", is_trusted=None, text1=PLAIN + "\nЗал 5")
+    page = author.send(url, url, do="save", is_trusted=None, text1=PLAIN + "\nБыло 700 ₽")
     assert world.gateway("GET", api)["state"] == "draft" and "ждёт утверждения" in author.get("/admin").replace(
         "ждут", "ждёт"
     )
@@ -76,7 +75,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     assert world.gateway("POST", f"{api}/approve", {"revision": 2}, expect=(400,))["field"] == "confirms_marks"
     checkbox = re.search(r'name="confirms_marks" value="(\w+)"', page)[1]
     assert "Проверьте отмеченное" in expect_rejection(
-        lambda: author.send(url, url, do="approve", confirms_marks=checkbox, text1=PLAIN + "\nЗал 6")
+        lambda: author.send(url, url, do="approve", confirms_marks=checkbox, text1=PLAIN + "\nБыло 600 ₽")
     )
     author.send(url, url, do="approve", confirms_marks=checkbox)
     assert world.gateway("GET", api)["state"] == "approved"
@@ -90,6 +89,33 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     )
     author.send(url, f"{url}/cancel")
     world.gateway("POST", f"{api}/approve", {"revision": 4}, expect=(409,))
+
+
+def test_plain_post_arrives_as_it_was_written(school):
+    (chat, channel), author = connect_channel(school), seller(school)
+    assert "kind=none" in author.get("/admin/posts/new")
+    url, fields = parse_form(author.get(f"/admin/posts/new?kind=none&id=&course={COURSE}"))
+    fields = {name: value for name, value in fields.items() if not name.startswith("channel.")}
+    words = "Уже сегодня бесплатный вебинар по Python 3! 👩\u200d💻 ❤\ufe0f __init__, a**b + c**d\n"
+    text = words + "[Вопросы](https://example.org/a_b)\n```python\nprint(2**3 + 4**2)\n```"
+    author.get(url, {**fields, "text1": text, "when": "now", "do": "approve", f"channel.{channel}": "on"})
+    (message,) = eventually(120, "the post is out", lambda: posts_in(school, chat))
+    assert message["text"] == words + "Вопросы\nprint(2**3 + 4**2)" and "reply_markup" not in message
+    assert [entity["type"] for entity in message["entities"]] == ["text_link", "pre"]
+
+
+@pytest.mark.parametrize("ends_in, text", [(1, "We are live"), (-1, "The recording is ready")])
+def test_post_after_the_start_of_its_event(school, show, ends_in, text):
+    (chat, channel), author = connect_channel(school), seller(school)
+    school.world.sql(
+        "update tickets.shows set starts_at = %s, ends_at = %s where show_id = %s",
+        in_hours(-3),
+        in_hours(ends_in),
+        show["show_id"],
+    )
+    url, fields = new_form(author, show)
+    author.get(url, {**fields, "text1": text, "when": "now", "do": "approve", f"channel.{channel}": "on"})
+    assert eventually(120, "the post is out", lambda: posts_in(school, chat))[0]["text"] == text
 
 
 def test_scheduling_across_clock_changes(school, channel):

@@ -132,7 +132,7 @@ def show_gets_a_new_date_after_its_end(c):
     c.has(state="sent")
     c.world.sql(
         "update tickets.shows set starts_at = now() - interval '3 hours', ends_at = now() - interval '1 hour' where show_id = %s;"
-        "update posts.placements set last_facts = jsonb_set(last_facts, '{starts_at}', to_jsonb(extract(epoch from now())::bigint - 10800))"
+        "update posts.placements set last_facts = jsonb_set(last_facts, '{starts_at}', to_jsonb(floor(extract(epoch from now()))::bigint - 10800))"
         " where post_id = %s",
         show["show_id"],
         c.post,
@@ -142,7 +142,9 @@ def show_gets_a_new_date_after_its_end(c):
         240,
         "the end is seen",
         lambda: c.world.sql(
-            "select 1 from posts.placements where post_id = %s and (is_gone or follows_until is null)", c.post
+            "select 1 from posts.placements l join posts.posts p using (post_id) where post_id = %s"
+            " and l.last_facts = posts.facts_of(p.subject_kind, p.subject_id, p.course_id)",
+            c.post,
         ),
     )
     c.shows("Вечер вопросов")
@@ -448,14 +450,14 @@ def bot_may_not_post(c):
     assert c.world.gateway("POST", path, {"decision": "again"}, expect=(400,))["field"] == "decision"
 
 
-def drop_response(c, before_search=lambda: None):
+def drop_response(c, before_search=lambda: None, **post):
     """Two steps. The sandbox drops the response to one post of this channel."""
     c.world.control(
         "POST",
         "/faults",
         {"target": "telegram", "path": "/sendMessage", "body_has": str(c.chat), "kind": "drop_after", "count": 1},
     )
-    c.plan()
+    c.plan(**post)
     yield
     eventually(
         240,
@@ -473,7 +475,7 @@ def drop_response(c, before_search=lambda: None):
     yield
 
 
-def lost_post_is_found(c):
+def lost_post_is_found(c, **post):
     def overtake():
         """A call that began before the lost one reaches Telegram after it."""
         c.world.sql(
@@ -488,10 +490,15 @@ def lost_post_is_found(c):
     yield
     c.has(state="sent")
     post_as_owner(c.school, c.chat, "Пост автора")
-    yield from drop_response(c, overtake)
+    yield from drop_response(c, overtake, **post)
     assert c.has(state="sent")["url"].endswith(f"/{c.messages()[1]['message_id']}") and len(c.messages()) == 2
     assert "Пост автора" in [m.get("text") for m in chat_of(c.school, c.chat)["messages"]]
     assert not [m for m in c.owner.messages() if re.search("Пост автора|Малая группа", m["text"])]
+
+
+def lost_plain_post_is_found(c):
+    """It has no button by which the search could know it."""
+    yield from lost_post_is_found(c, subject=("none", ""), text="**Пост** автора: a < b\n```\n\tc & d\n```")
 
 
 def first_post_is_unconfirmed(c):
@@ -525,7 +532,7 @@ CASES = (
     channel_has_gone_to_another_author,
     bot_may_not_post,
 )
-LOST_RESPONSE_CASES = (lost_post_is_found, first_post_is_unconfirmed)
+LOST_RESPONSE_CASES = (lost_post_is_found, lost_plain_post_is_found, first_post_is_unconfirmed)
 SCENARIOS = {case.__name__: case for case in CASES + LOST_RESPONSE_CASES} | {
     f"{case.__name__}-{how}": functools.partial(case, leave=leave, reason=reason)
     for how, (leave, reason) in DISCONNECTIONS.items()

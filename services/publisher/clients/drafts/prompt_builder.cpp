@@ -54,7 +54,7 @@ A program rejects the post if any of these stands outside slots, even in a figur
 - links, names with a dot, @names, phone numbers, cities, "online";
 - promises: free, last, limited, discount, sale, gift, bonus, guarantee, refund, certificate, forever, or anything about how many seats there are.
 Put no word such as "from", "until" or "not" directly before a slot, and end the phrase after {{price}}. Invent nothing that the material does not say.
-Write plain text with line breaks; **bold** and _italic_ are the only markup.
+Write plain text with line breaks; **bold** and *italic* are the only markup.
 Answer with one JSON object and nothing else: {"text": "…"})";
 }
 
@@ -93,7 +93,7 @@ parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const 
     catch (const site::request_error& no) {
         return {"", no.message()};
     }
-    for (const auto& error : validate_post_text(out.text, f, written_by::model).errors)
+    for (const auto& error : validate_model_text(out.text, f))
         out.error += texts::in_english(error.sentence) + "\n";
     return out;
 }

@@ -1,15 +1,15 @@
 #include "domain/facts/placeholder_rendering.hpp"
 
-#include "domain/facts/markup.hpp"
-
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/input/unicode_properties.hpp"
+#include "coursegate/site/markdown_message.hpp"
+#include "coursegate/site/validation.hpp"
 #include "coursegate/texts/localizer.hpp"
 #include "coursegate/texts/time_zone_names.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <optional>
+#include <utility>
 
 namespace coursegate::publisher {
 namespace {
@@ -21,8 +21,7 @@ constexpr std::size_t max_value_length = 300;
 // One line without invisible characters, which could reverse the digits of a price beside it.
 std::string sanitize_line(std::string_view text, std::size_t limit)
 {
-    const auto all = input::to_code_points(input::clean_text(text));
-    return input::to_utf8(all.size() > limit ? all.substr(0, limit - 1) + U'…' : all);
+    return input::shorten(input::clean_text(text), limit);
 }
 
 std::string map_first_character(std::string_view text, char32_t (*change)(char32_t))
@@ -70,41 +69,47 @@ std::string format_seats_left(const post_facts& f, const texts::localizer& v)
     return map_first_character(rendered, input::lower_case);
 }
 
-void append_escaped(rendered_text& to, std::string_view text)
+// Returns false if a placeholder of the line has no value.
+bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholders, std::string_view link)
 {
-    for (const char c : text)
-        to.html += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
-    to.plain += text;
-    to.length += input::to_code_points(text).size();
+    const auto is_phrase = [](char32_t c) { return input::is_letter(c) || (c >= U'0' && c <= U'9'); };
+    bool has_words = false;
+    for (auto& span : line) {
+        if (span.url == "{{link}}")
+            span.url = link;
+        if (const auto& name = span.placeholder; !name.empty()) {
+            const auto found = std::ranges::find(placeholders, name, &placeholder::name);
+            if (found == placeholders.end() || found->value.empty())
+                return false;
+            const bool is_capital =
+                !has_words && (name == "price" || name == "term" || name == "places_left");
+            span.text = is_capital ? map_first_character(found->value, input::upper_case) : found->value;
+        }
+        has_words = has_words || std::ranges::any_of(input::to_code_points(span.text), is_phrase);
+    }
+    return true;
 }
 
-// Empty if a placeholder of the line has no value.
-std::optional<rendered_text> render_line(const text_line& line, const std::vector<placeholder>& placeholders)
+struct post_lines
 {
-    rendered_text out;
-    for (const auto& token : line) {
-        // No message holds this line, and each further placeholder would read all of it.
-        if (out.length > max_message_length)
-            break;
-        if (token.kind == text_token::tag)
-            out.html += token.text;
-        else if (token.kind == text_token::literal)
-            append_escaped(out, token.text);
-        else {
-            const auto found = std::ranges::find(placeholders, token.text, &placeholder::name);
-            if (found == placeholders.end() || found->value.empty())
-                return std::nullopt;
-            const bool is_generated_text =
-                token.text == "price" || token.text == "term" || token.text == "places_left";
-            const auto is_phrase = [](char32_t c) { return input::is_letter(c) || (c >= U'0' && c <= U'9'); };
-            const bool is_capital =
-                is_generated_text && std::ranges::none_of(input::to_code_points(out.plain), is_phrase);
-            append_escaped(
-                out, is_capital ? map_first_character(found->value, input::upper_case) : found->value);
-        }
+    std::vector<site::text_line> all{};
+    std::size_t length = 0;
+
+    // Returns false, and adds nothing, if the post would be longer than `capacity`.
+    bool add(site::text_line line, bool has_gap, std::size_t capacity = max_message_length)
+    {
+        auto grown = all.empty() ? 0 : length + (has_gap ? 2 : 1);
+        for (const auto& span : line) // Telegram gets the address of an email link as text
+            grown += site::utf8_length(span.text) + (span.url.starts_with("mailto:") ? span.url.size() : 0);
+        if (grown > capacity)
+            return false;
+        if (has_gap && !all.empty())
+            all.emplace_back();
+        all.push_back(std::move(line));
+        length = grown;
+        return true;
     }
-    return out;
-}
+};
 
 } // namespace
 
@@ -114,7 +119,7 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
     const texts::localizer v(catalogue, {std::string(locale), f.starts_at ? f.time_zone : "UTC"});
 
     std::vector<placeholder> out;
-    out.push_back({"title", sanitize_line(f.title, max_value_length), true});
+    out.push_back({"title", sanitize_line(f.title, max_value_length), f.has_subject()});
     out.push_back({"course", sanitize_line(f.course, max_value_length)});
     if (f.starts_at) {
         const auto local =
@@ -126,7 +131,7 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
         out.push_back(
             {"place", f.is_online ? v.text(say("Online")) : sanitize_line(f.place, max_value_length)});
     }
-    if (f.kind != "lesson") {
+    if (f.kind != "lesson" && f.has_subject()) {
         out.push_back({"price", format_price(f, v)});
         out.push_back({"places_left", format_seats_left(f, v)});
     }
@@ -135,7 +140,7 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
         out.push_back(
             {"lessons", f.lessons > 0 ? v.plural(say("{n} lesson"), say("{n} lessons"), f.lessons) : ""});
     }
-    out.push_back({"link", std::string(link), true});
+    out.push_back({"link", std::string(link), f.has_subject()});
     return out;
 }
 
@@ -146,29 +151,20 @@ rendered_text render_post_text(std::string_view text, const post_facts& f, std::
     const auto mark = sanitize_line(ad_mark, max_ad_label_length);
     const auto capacity = max_message_length - (mark.empty() ? 0 : input::to_code_points(mark).size() + 2);
 
-    rendered_text out;
-    append_escaped(out, sanitize_line(note, max_note_length));
-    std::string_view gap = "\n\n"; // lines that are left out leave no wider gap
-    for (const auto& line : parse_post_text(text)) {
-        const auto filled = render_line(line, placeholders);
-        if (!filled)
-            continue;
-        if (filled->plain.find_first_not_of(" \t") == std::string::npos) {
-            gap = "\n\n";
-            continue;
-        }
-        out.is_truncated = out.length + gap.size() + filled->length > capacity;
-        if (out.is_truncated)
-            break;
-        append_escaped(out, out.length == 0 ? "" : gap);
-        out.html += filled->html;
-        out.plain += filled->plain;
-        out.length += filled->length;
-        gap = "\n";
-    }
+    post_lines lines;
+    if (!note.empty())
+        lines.add({{.text = sanitize_line(note, max_note_length)}}, false);
+    bool has_gap = true; // lines that are left out leave no wider gap
+    bool is_truncated = false;
+    for (auto& line : site::parse_message(input::grapheme_prefix(text, max_source_length)))
+        if (line.empty())
+            has_gap = true;
+        else if (!is_truncated && fill_line(line, placeholders, link))
+            is_truncated = !lines.add(std::move(line), std::exchange(has_gap, false), capacity);
     if (!mark.empty())
-        append_escaped(out, "\n\n" + mark);
-    return out;
+        lines.add({{.text = mark}}, true);
+    auto message = site::render_message(lines.all);
+    return {std::move(message.html), std::move(message.plain), lines.length, is_truncated};
 }
 
 } // namespace coursegate::publisher

@@ -15,7 +15,7 @@ namespace coursegate::publisher {
 
 struct post_facts
 {
-    std::string kind; // "product", "course", "show" or "lesson"
+    std::string kind; // "product", "course", "show", "lesson", or "none" for a plain post
     std::string title;
     std::string course; // its title
     std::string path;   // of the subject's page on the site, where the post's link ends; has no query
@@ -35,6 +35,7 @@ struct post_facts
     std::optional<std::int64_t> places_left;
     std::int64_t lessons = 0; // 0: unknown, or the subject is no whole course
 
+    bool has_subject() const { return kind != "none"; }
     bool operator==(const post_facts&) const = default;
 };
 

@@ -1,4 +1,4 @@
-// Post templates: three for each kind of subject, in each language. All pass validate_post_text() without a warning.
+// Post templates: three for each kind of subject, in each language. All pass validate_model_text().
 #pragma once
 
 #include <string>

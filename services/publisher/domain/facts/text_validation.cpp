@@ -1,10 +1,12 @@
 #include "domain/facts/text_validation.hpp"
 
+#include "domain/facts/contradictions.hpp"
 #include "domain/facts/fact_word_detection.hpp"
-#include "domain/facts/markup.hpp"
 #include "domain/facts/placeholder_rendering.hpp"
 
+#include "coursegate/base/text.hpp"
 #include "coursegate/input/unicode_properties.hpp"
+#include "coursegate/site/markdown_message.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -54,6 +56,8 @@ std::string_view message_for_rule(std::string_view rule, bool is_certain)
     if (rule == "glued_slot")
         return is_certain ? say("Add spaces around the placeholder in “{found}”.")
                           : say("“{found}” may change the meaning of the placeholder next to it.");
+    if (rule == "empty")
+        return say("The post could be empty. Add a line without placeholders.");
     if (rule == "too_long")
         return say("With placeholders filled in, the text is longer than {found} characters. Shorten it.");
     if (rule == "hidden")
@@ -75,21 +79,12 @@ std::string_view message_for_rule(std::string_view rule, bool is_certain)
 
 struct findings
 {
-    written_by writer;
-    text_validation all{};
+    std::vector<text_finding> all{};
 
     void add(std::string_view rule, bool is_certain, const std::string& found)
     {
-        if (writer == written_by::author && rule == "digit")
-            rule = "number";
-        if (writer == written_by::author && !rule.ends_with("_slot") && rule != "too_long" &&
-            rule != "hidden")
-            is_certain = false;
-        auto& list = is_certain || writer == written_by::model ? all.errors : all.warnings;
-        const auto is_same = [&](const text_finding& f) { return f.found == found; };
-        // Each warning is kept: the approver confirms them all.
-        if (std::ranges::none_of(list, is_same) && (&list == &all.warnings || list.size() < max_findings))
-            list.push_back(
+        if (all.size() < max_findings && std::ranges::count(all, found, &text_finding::found) == 0)
+            all.push_back(
                 {std::string(rule), found, {message_for_rule(rule, is_certain), {{"found", found}}}});
     }
 };
@@ -120,23 +115,30 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
     const auto placeholders = placeholders_of(f, "en", "link");
     std::u32string seen;
     std::set<std::string> shown;
-    for (const auto& line : parse_post_text(text)) {
+    for (const auto& line : site::parse_message(text)) {
         std::set<std::string> of_line;
         bool is_left_out = false;
-        for (const auto& token : line)
-            if (token.kind == text_token::literal)
-                for (const auto c : input::to_code_points(token.text))
+        for (const auto& span : line) {
+            if (span.url == "{{link}}")
+                of_line.insert("link");
+            else if (!span.url.empty())
+                out.add("address", true, span.url);
+            if (span.placeholder.empty()) {
+                // Telegram shows the language above a code block.
+                for (const auto c : input::to_code_points(
+                         span.language.empty() ? span.text : span.language + '\n' + span.text))
                     seen += is_placeholder_marker(c)                           ? U'\uFFFD'
                             : input::general_category(c) == "Zs" || c == U'\t' ? U' '
                                                                                : c;
-            else if (token.kind == text_token::placeholder_name) {
-                const auto found = std::ranges::find(placeholders, token.text, &placeholder::name);
-                if (found == placeholders.end())
-                    out.add("unknown_slot", true, "{{" + token.text + "}}");
-                is_left_out = is_left_out || (found != placeholders.end() && found->value.empty());
-                of_line.insert(token.text);
-                seen += placeholder_marker(token.text);
+                continue;
             }
+            const auto found = std::ranges::find(placeholders, span.placeholder, &placeholder::name);
+            if (found == placeholders.end())
+                out.add("unknown_slot", true, span.text);
+            is_left_out = is_left_out || (found != placeholders.end() && found->value.empty());
+            of_line.insert(span.placeholder);
+            seen += placeholder_marker(span.placeholder);
+        }
         if (!is_left_out)
             shown.merge(of_line);
         seen += U'\n';
@@ -329,10 +331,20 @@ void check_words(std::u32string_view text, findings& out)
     }
 }
 
+bool check_length(std::string_view text, const post_facts& f, findings& out)
+{
+    const bool fits = worst_case_length(text, f) <= max_text_length;
+    if (!fits)
+        out.add("too_long", true, std::to_string(max_text_length));
+    return fits;
+}
+
 } // namespace
 
 std::size_t worst_case_length(std::string_view text, const post_facts& f)
 {
+    if (input::to_code_points(text).size() > max_source_length)
+        return max_message_length;
     const std::string link(80, 'x');
     std::size_t out = 0;
     for (const auto locale : texts::languages) {
@@ -342,19 +354,40 @@ std::size_t worst_case_length(std::string_view text, const post_facts& f)
     return out;
 }
 
-text_validation validate_post_text(std::string_view text, const post_facts& f, written_by writer)
+std::vector<text_finding> validate_model_text(std::string_view text, const post_facts& f)
 {
-    findings out{writer};
-    if (input::to_code_points(text).size() > 2 * max_message_length ||
-        worst_case_length(text, f) > max_text_length)
-    {
-        out.add("too_long", true, std::to_string(max_text_length));
+    findings out;
+    if (!check_length(text, f, out))
         return out.all;
-    }
     const auto seen = check_and_mask_placeholders(text, f, out);
     check_characters(seen, out);
     check_words(seen, out);
     return out.all;
+}
+
+text_validation validate_author_text(
+    std::string_view text, const post_facts& f, base::time_point published_at)
+{
+    findings errors;
+    if (!check_length(text, f, errors))
+        return {errors.all, {}};
+    const auto placeholders = placeholders_of(f, "en", "link");
+    std::string prose;
+    for (const auto& line : site::parse_message(text)) {
+        for (const auto& span : line) {
+            prose += span.is_code || !span.placeholder.empty() ? "\n" : span.text;
+            if (!span.placeholder.empty() &&
+                std::ranges::count(placeholders, span.placeholder, &placeholder::name) == 0)
+                errors.add("unknown_slot", true, span.text);
+        }
+        prose += '\n';
+    }
+    // Telegram takes no empty message, and the seats left can vanish without a new approval.
+    auto least = f;
+    least.places_left.reset();
+    if (errors.all.empty() && base::trimmed(render_post_text(text, least, "en", "link").plain).empty())
+        errors.add("empty", true, "");
+    return {errors.all, find_contradictions(prose, f, published_at)};
 }
 
 } // namespace coursegate::publisher

@@ -4,9 +4,10 @@
 
 namespace coursegate::publisher {
 
-std::string post_button_label(const texts::catalogue& catalogue, std::string_view locale)
+std::string post_button_label(
+    const texts::catalogue& catalogue, std::string_view locale, std::string_view subject_kind)
 {
-    return catalogue.text(locale, texts::say("Learn more"));
+    return subject_kind == "none" ? "" : catalogue.text(locale, texts::say("Learn more"));
 }
 
 std::string format_change_note(const texts::catalogue& catalogue, std::string_view locale,

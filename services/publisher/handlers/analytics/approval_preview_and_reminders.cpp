@@ -31,7 +31,7 @@ nlohmann::json preview_json(
         {"is_out", is_published(tx, p.post_id)}, {"held_because", site::json_of(p.held_because)},
         {"revision", p.revision}, {"facts_digest", site::json_or_null(review.facts_digest)},
         {"send_at", site::json_of(p.send_at)}, {"poster_url", nullptr}, {"channels", to.titles},
-        {"link", nullptr}, {"button", post_button_label(ctx.pages.translations(), p.locale)},
+        {"link", nullptr}, {"button", post_button_label(ctx.pages.translations(), p.locale, p.subject_kind)},
         {"texts", nlohmann::json::array()}};
     if (!review.current)
         return out;

@@ -30,8 +30,8 @@ nlohmann::json exported_text_json(
 {
     const auto link = ctx.settings.site_url + "/p/" + c.code;
     auto text = p.texts.at(static_cast<std::size_t>(c.variant) - 1);
-    if (render_post_text(text, f, p.locale, link).plain.find(link) ==
-        std::string::npos) // Telegram has a button for it
+    if (f.has_subject() && render_post_text(text, f, p.locale, link).plain.find(link) ==
+                               std::string::npos) // Telegram has a button for it
         text += "\n\n{{link}}";
     return {{"place", c.place}, {"variant", c.variant}, {"code", c.code}, {"link", link},
         {"text", render_post_text(text, f, p.locale, link, p.ad_mark).plain}};

@@ -16,7 +16,7 @@ namespace {
 // Ends in "?" or "&". A post outlives its subject: an event's page says that it is over, and the shop has what is left.
 std::string subject_page_path(db::transaction& tx, const post& p)
 {
-    if (const auto f = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id))
+    if (const auto f = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id); f && f->has_subject())
         return f->path + "?";
     return p.subject_kind == "show" ? "/events/" + p.subject_id + "?"
                                     : "/shop?course=" + std::to_string(p.course_id) + "&";

@@ -45,7 +45,7 @@ nlohmann::json preview_data(
     const auto& f = review.current.value();
     const auto link = ctx.settings.site_url + sample_link;
     nlohmann::json out{{"facts_digest", review.facts_digest}, {"marks_digest", review.warnings_digest},
-        {"button", post_button_label(ctx.pages.translations(), p.locale)}};
+        {"button", post_button_label(ctx.pages.translations(), p.locale, p.subject_kind)}};
     if (p.has_poster)
         out["poster"] =
             poster_url("", p.post_id, p.revision, f) +
@@ -60,7 +60,8 @@ nlohmann::json preview_data(
             one["room"] = tr.plural(say("{n} character left"), say("{n} characters left"),
                 static_cast<std::int64_t>(max_text_length - length));
         for (const auto& error : review.checks[i].errors)
-            one["faults"].push_back(texts::translate(tr, error.sentence));
+            if (!p.texts[i].empty()) // a new plain post
+                one["faults"].push_back(texts::translate(tr, error.sentence));
         for (const auto& mark : review.checks[i].warnings)
             one["marks"].push_back(texts::translate(tr, mark.sentence));
         out["texts"].push_back(std::move(one));
@@ -88,6 +89,7 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
         out["channels"].push_back({{"channel_id", base::to_string(c.channel_id)}, {"channel_title", c.title},
             {"is_usable", c.is_usable},
             {"is_chosen", std::ranges::count(submitted.channel_ids, c.channel_id) > 0}});
+    out["has_templates"] = f.has_subject();
     out["has_channels"] = out.contains("channels");
     // The sentence about Russian law is in this collapsible section, and the author should read it before the first
     // approval.
@@ -106,6 +108,16 @@ post_input load_or_new_post(
     return {{.post_id = post_id, .state = ""}};
 }
 
+base::time_point previewed_send_at(const post_form& submitted, const post_input& stored)
+{
+    try {
+        return parse_send_at(submitted, stored).value_or(base::now());
+    }
+    catch (const site::request_error&) { // saving says what is wrong with the time
+        return base::now();
+    }
+}
+
 nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const visitor& who,
     const base::uuid& post_id, const std::optional<post_form>& sent)
 {
@@ -114,9 +126,11 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     const auto submitted = sent ? *sent : to_post_form(stored);
     auto p = apply_form_values(stored, submitted).fields;
     site::require_can_view(who, p.course_id);
+    const bool has_left = is_published(tx, post_id);
+    if (!has_left)
+        p.send_at = previewed_send_at(submitted, stored);
     const auto review = check_post_facts_and_texts(tx, p);
     const bool may_change = site::rights_of(who).can_edit(p.course_id);
-    const bool has_left = is_published(tx, post_id);
     const bool has_form = may_change && review.current && p.state != "cancelled";
     nlohmann::json data{{"post_id", base::to_string(post_id)}, {"typed", site::json_of(submitted)},
         {"heading", review.current ? review.current->title : p.subject_title}, {"is_gone", !review.current},
@@ -130,15 +144,9 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
         data["look"] = preview_data(ctx, tr, p, review);
     if (has_form)
         data.update(form_options_data(tx, ctx, who, p, *review.current, submitted));
-    if (has_form && !has_left) {
-        try {
-            p.send_at = parse_send_at(submitted, stored).value_or(base::now());
-            for (const auto& twin : find_nearby_posts_on_subject(tx, p, submitted.channel_ids))
-                data["twins"].push_back(calendar_entry_data(tr, twin));
-        }
-        catch (const site::request_error&) { // saving says what is wrong with the time
-        }
-    }
+    if (has_form && !has_left)
+        for (const auto& twin : find_nearby_posts_on_subject(tx, p, submitted.channel_ids))
+            data["twins"].push_back(calendar_entry_data(tr, twin));
     if (!p.state.empty()) {
         data["entry"] = calendar_entry_data(tr, load_post_entry(tx, post_id));
         add_sections_data(tx, ctx, stored.fields, who, data);
@@ -166,7 +174,7 @@ std::optional<post_form> default_post_form(
     const auto courses = site::rights_of(who).editable_courses();
     for (const auto& s : list_post_subjects(tx, courses)) {
         const auto course = std::to_string(s.course_id);
-        if (request.query.get("kind") != s.kind || request.query.get("id") != s.id ||
+        if (request.query.get("kind") != s.kind || request.query.get("id").value_or("") != s.id ||
             request.query.get("course").value_or(course) != course)
             continue;
         post_input params{{.course_id = s.course_id,
@@ -174,7 +182,8 @@ std::optional<post_form> default_post_form(
             .subject_id = s.id,
             .locale = who.language,
             .time_zone = who.time_zone,
-            .texts = {templates_for(s.kind, who.language).at(0).text}}};
+            .texts = {s.kind == "none" ? "" : templates_for(s.kind, who.language).at(0).text},
+            .has_poster = s.kind != "none"}};
         for (const auto& c : list_channel_choices(tx, courses, {}))
             if (c.course_id == s.course_id)
                 params.channel_ids.push_back(c.channel_id);
@@ -187,18 +196,18 @@ std::optional<post_form> default_post_form(
 
 nlohmann::json subject_choices_data(db::transaction& tx, const site::page_translator& tr, const visitor& who)
 {
-    static constexpr std::array groups{std::pair("show", say("Events")),
-        std::pair("product", say("Products")), std::pair("course", say("Courses")),
-        std::pair("lesson", say("Free lessons"))};
+    static constexpr std::array groups{std::pair("none", say("Plain post, without a product or event")),
+        std::pair("show", say("Events")), std::pair("product", say("Products")),
+        std::pair("course", say("Courses")), std::pair("lesson", say("Free lessons"))};
     const auto all = list_post_subjects(tx, site::rights_of(who).editable_courses());
     auto out = nlohmann::json::object();
     for (const auto& [kind, name] : groups) {
         nlohmann::json group{{"group_name", tr.text(name)}};
         for (const auto& s : all)
             if (s.kind == kind)
-                group["subjects"].push_back(
-                    {{"kind", s.kind}, {"id", s.id}, {"course_id", std::to_string(s.course_id)},
-                        {"subject_title", s.title}, {"course_title", s.kind == "course" ? "" : s.course}});
+                group["subjects"].push_back({{"kind", s.kind}, {"id", s.id},
+                    {"course_id", std::to_string(s.course_id)}, {"subject_title", s.title},
+                    {"course_title", s.kind == "course" || s.kind == "none" ? "" : s.course}});
         if (group.contains("subjects"))
             out["groups"].push_back(std::move(group));
     }

@@ -102,10 +102,12 @@ post handle_create_post(post_request& c)
 {
     post_input params{{.post_id = base::new_uuid(),
         .course_id = c.body.integer("course_id"),
-        .subject_kind = site::validate_line(c.body.text("subject_kind"), "subject_kind", 20),
-        .subject_id = site::validate_line(c.body.text("subject_id"), "subject_id", 40),
+        .subject_kind =
+            site::validate_line(c.body.optional_text("subject_kind").value_or("none"), "subject_kind", 20),
+        .subject_id = site::validate_line(c.body.optional_text("subject_id").value_or(""), "subject_id", 40),
         .locale = c.body.text("locale"),
         .time_zone = "UTC"}};
+    params.fields.has_poster = params.fields.subject_kind != "none";
     return save_post_from_body(c.tx, c.who, c.by, c.body, std::move(params));
 }
 

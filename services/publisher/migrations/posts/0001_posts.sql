@@ -3,12 +3,12 @@
 create table posts (
     post_id uuid primary key,
     course_id bigint not null, -- who may sell this course may change the post
-    subject_kind text not null check (subject_kind in ('product', 'course', 'show', 'lesson')),
-    subject_id text not null, -- the UUID of a product or show; Stepik's id of a course or lesson
+    subject_kind text not null check (subject_kind in ('product', 'course', 'show', 'lesson', 'none')),
+    subject_id text not null, -- the UUID of a product or show; Stepik's id of a course or lesson; empty for none
     subject_title text not null default '', -- as it was at the last change; the subject may be gone
     locale text not null check (locale in ('en', 'ru', 'uk')),
     time_zone text not null, -- in which the author has typed send_at
-    -- Plain text with placeholders such as {{price}}. A second text is compared with the first.
+    -- Markdown with placeholders such as {{price}}. A second text is compared with the first.
     texts text[] not null check (cardinality(texts) between 1 and 2),
     -- What a model has last written for this post. Errors that stem from these texts can't be confirmed.
     model_texts text[] not null default '{}',

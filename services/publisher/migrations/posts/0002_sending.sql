@@ -133,7 +133,9 @@ begin
                 'is_cancelled', s.state = 'cancelled')
             || case when s.state = 'cancelled' then '{}' else posts.ticket_facts(s.show_id, s.places) end into known
         from tickets.v_shows s
-        where s.show_id = as_uuid and s.course_id = course and s.state <> 'over' and s.ends_at > now();
+        where s.show_id = as_uuid and s.course_id = course;
+    elsif kind = 'none' and id = '' and course_title is not null then
+        known := jsonb_build_object('title', course_title, 'path', '/shop');
     elsif kind = 'lesson' then
         select jsonb_build_object('title', s.lesson_title, 'path', '/free/' || course || '/' || as_number) into known
         from access.v_free_lessons f join learning.v_structure s using (course_id, lesson_id)

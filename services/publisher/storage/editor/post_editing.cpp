@@ -7,7 +7,9 @@
 #include "storage/facts/post_facts.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/plain_text.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/time_input.hpp"
@@ -109,6 +111,13 @@ const post_facts& require_current_facts(const post_review& review)
     return *review.current;
 }
 
+// A plain post is known by its first words.
+std::string title_in_lists(const post& p, const post_facts& f)
+{
+    return f.has_subject() ? f.title
+                           : input::shorten(input::clean_text(site::markdown_to_text(p.texts.at(0))), 60);
+}
+
 std::string text_field_name(std::size_t index)
 {
     return "texts[" + std::to_string(index) + "]";
@@ -133,7 +142,7 @@ void validate_post_input(post_input& params)
     if (p.texts.empty() || p.texts.size() > 2)
         throw site::invalid("texts", "A post must have one or two text variants.");
     for (std::size_t i = 0; i < p.texts.size(); ++i)
-        p.texts[i] = site::validate_plain_text(p.texts[i], text_field_name(i), 2 * max_message_length);
+        p.texts[i] = site::validate_plain_text(p.texts[i], text_field_name(i), max_source_length);
     if (p.texts.size() == 2 && p.texts[0] == p.texts[1])
         throw site::validation_error(
             text_field_name(1), say("The two variants are identical. Edit or delete the second one."));
@@ -281,7 +290,7 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
                  "A course can have up to {most} posts. Posts are deleted two years after their scheduled "
                  "date.")),
                 {{"most", std::to_string(max_posts_per_course)}}});
-    p.subject_title = require_current_facts(check_post_facts_and_texts(tx, p)).title;
+    p.subject_title = title_in_lists(p, require_current_facts(check_post_facts_and_texts(tx, p)));
     if (p.is_trusted && !uses_only_template_texts(p))
         throw site::validation_error("is_trusted",
             say("Only an unedited template can be published without reapproval when a price or date "
@@ -338,8 +347,7 @@ post approve_post(db::transaction& tx, const site::visitor& who, const site::act
         }
     if (!review.warnings_digest.empty() && !seen.confirms_marks)
         throw site::validation_error("confirms_marks",
-            say("The text may contain details that do not come from placeholders. Review and confirm the "
-                "flagged text on the post page."));
+            say("A price or date in the text may be wrong. Review and confirm the flagged text on the post page."));
     const bool has_left = is_published(tx, post_id);
     if (has_left)
         require_edit_permission(tx, who, post_id);
@@ -348,13 +356,10 @@ post approve_post(db::transaction& tx, const site::visitor& who, const site::act
         if (channel_ids.empty())
             throw site::validation_error("channel_ids", say("Select at least one channel."));
         check_post_channels(tx, who, post_id, channel_ids, channel_use::sending);
-        if (f.starts_at && *f.starts_at <= std::max(p.send_at, base::now()))
-            throw site::validation_error(
-                "send_at", say("The event will have started by then. Select an earlier time."));
         tx.exec(assign_variants, post_id);
     }
-    auto approved = db::read<post>(tx.exec(
-        update_post_approved, post_id, facts_to_json(f).dump(), user_id_of(who), f.title, has_left)[0]);
+    auto approved = db::read<post>(tx.exec(update_post_approved, post_id, facts_to_json(f).dump(),
+        user_id_of(who), title_in_lists(p, f), has_left)[0]);
     audit_post(tx, by, "approve", &p, approved);
     return approved;
 }

@@ -19,7 +19,7 @@ constexpr db::statement select_post_entry{
 constexpr db::statement select_duplicate_posts{"posts.select_duplicate_posts", R"(
     select s.* from posts p join post_statuses s using (post_id)
     where p.post_id <> $1 and p.course_id = $2 and p.subject_kind = $3 and p.subject_id = $4
-      and s.status not in ('cancelled', 'unsent')
+      and p.subject_kind <> 'none' and s.status not in ('cancelled', 'unsent')
       and p.send_at > $5::timestamptz - interval '23 hours' and p.send_at < $5::timestamptz + interval '23 hours'
       and exists (select from placements where post_id = p.post_id and channel_id = any ($6::uuid[]))
     order by p.send_at limit 3)"};

@@ -18,14 +18,13 @@ std::string short_digest(const std::string& text)
     return base::to_hex(base::sha256(text)).substr(0, 12);
 }
 
-text_validation validate_author_text(
-    const std::string& text, const post_facts& f, const std::set<std::string>& of_model)
+// What a model has written stays under the strict rules, also after an author has edited the text around it.
+void add_model_errors(
+    text_validation& to, const std::string& text, const post_facts& f, const std::set<std::string>& of_model)
 {
-    auto out = validate_post_text(text, f, written_by::author);
     const auto is_of_model = [&](const text_finding& one) { return of_model.contains(one.found); };
-    std::ranges::copy_if(out.warnings, std::back_inserter(out.errors), is_of_model);
-    std::erase_if(out.warnings, is_of_model);
-    return out;
+    if (!of_model.empty())
+        std::ranges::copy_if(validate_model_text(text, f), std::back_inserter(to.errors), is_of_model);
 }
 
 } // namespace
@@ -34,15 +33,19 @@ post_review check_post_facts_and_texts(db::transaction& tx, const post& p)
 {
     post_review out;
     out.current = load_post_facts(tx, p.subject_kind, p.subject_id, p.course_id);
-    if (!out.current || (out.current->is_cancelled && !is_published(tx, p.post_id)))
+    const bool is_out = is_published(tx, p.post_id);
+    if (!out.current || (out.current->is_cancelled && !is_out))
         return {};
     std::set<std::string> of_model;
     for (const auto& text : p.model_texts)
-        for (const auto& error : validate_post_text(text, *out.current, written_by::model).errors)
-            of_model.insert(error.found);
+        for (const auto& error : validate_model_text(text, *out.current))
+            if (error.rule != "missing_slot")
+                of_model.insert(error.found);
+    const auto published_at = is_out ? p.send_at : std::max(p.send_at, base::now());
     std::string marked;
     for (const auto& text : p.texts) {
-        out.checks.push_back(validate_author_text(text, *out.current, of_model));
+        out.checks.push_back(validate_author_text(text, *out.current, published_at));
+        add_model_errors(out.checks.back(), text, *out.current, of_model);
         for (const auto& mark : out.checks.back().warnings)
             marked += mark.found + "\n";
     }

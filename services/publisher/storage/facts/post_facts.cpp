@@ -21,8 +21,11 @@ constexpr db::statement select_post_subjects{"posts.subjects_of", R"(
         where $1::bigint[] is null or course_id = any ($1))
     select s.kind, s.id, course_id, coalesce(s.title, c.title) as title, c.title as course
     from (
-        select 1 as rank, starts_at, 'show' as kind, show_id::text as id, course_id, title from tickets.v_shows
-        where state = 'announced' and ends_at > now()
+        select case when ends_at > now() then 1 else 5 end as rank, starts_at,
+            'show' as kind, show_id::text as id, course_id, title from tickets.v_shows
+        where state <> 'cancelled' and ends_at > now() - interval '30 days'
+        union
+        select 0, null, 'none', '', course_id, null from catalog.v_course_heads
         union
         select 2, null, 'course', course_id::text, course_id, null from products where is_course
         union

@@ -121,7 +121,8 @@ events::post_wanted build_post_event(const publish_context& ctx, const post& p, 
     out.attempt = l.attempt;
     out.channel_id = l.channel_id;
     out.not_after = l.not_after;
-    out.button_text = post_button_label(ctx.catalogue, p.locale);
+    if (const auto label = post_button_label(ctx.catalogue, p.locale, p.subject_kind); !label.empty())
+        out.button_text = label;
     out.button_url = ctx.site_url + "/p/" + l.code;
     out.is_withdrawn = p.state == "cancelled";
     if (out.is_withdrawn) {
@@ -172,13 +173,19 @@ void save_placement_facts(
     tx.exec(update_placement_facts, l.placement_id, facts_to_json(f).dump(), is_gone, follows, f.starts_at);
 }
 
+// An announcement is useless after the start. "We are live" and "The recording is ready" were approved for that time.
+bool is_meant_after_start(const post& p, const post_facts& approved)
+{
+    return approved.starts_at && *approved.starts_at <= p.send_at;
+}
+
 // Why a due post is not published now: "late_skipped", "show_began" and "show_cancelled" end it, a `held_because`
 // holds it. Empty: nothing blocks it.
 std::string_view find_blocking_reason(const post& p, const post_facts& approved,
     const std::optional<post_facts>& current, base::time_point now, bool is_late)
 {
     if (const auto starts_at = current ? current->starts_at : approved.starts_at;
-        starts_at && *starts_at <= now)
+        starts_at && *starts_at <= now && !is_meant_after_start(p, approved))
         return "show_began";
     if (current && current->is_cancelled)
         return "show_cancelled";
@@ -186,7 +193,10 @@ std::string_view find_blocking_reason(const post& p, const post_facts& approved,
         return "late_skipped";
     if (!current)
         return "subject_gone";
-    if (!p.is_trusted && !changed_material_facts(approved, *current).empty())
+    auto changes = changed_material_facts(approved, *current);
+    if (is_meant_after_start(p, approved) && current->prices.empty()) // the sale has ended by itself
+        std::erase(changes, "price");
+    if (!p.is_trusted && !changes.empty())
         return "facts_changed";
     return is_late && p.if_late == "ask" ? "late" : "";
 }
@@ -255,7 +265,7 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     for (const auto& channel_id :
         db::column<base::uuid>(tx.exec(update_placements_forbidden, post_id), "channel_id"))
         notify_delivery_problem(tx, *p, "refused", channel_id, now);
-    auto not_after = current->starts_at;
+    auto not_after = current->starts_at > now ? current->starts_at : std::nullopt;
     if (p->if_late != "send")
         not_after = std::min(late_at, not_after.value_or(late_at));
     const auto asked = tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);

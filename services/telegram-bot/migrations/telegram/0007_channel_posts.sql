@@ -9,7 +9,8 @@ create table channel_posts (
     revision integer not null,
     attempt integer not null,
     body jsonb not null, -- parameters of sendMessage and editMessageText, without the ids
-    link text not null, -- the button's URL, by which a search recognises the post
+    link text not null, -- the button's URL, by which a search recognises the post; empty without a button
+    sent_html text not null default '', -- then by the text of the last sendMessage, which `body` may no longer have
     not_after timestamptz,
     is_withdrawn boolean not null,
     -- sending: sendMessage may have been called, and has no response. unsure: the search could not tell. deleted: a
@@ -92,7 +93,7 @@ $$;
 
 -- Claims the post's next call for `claim`, or settles the post where no call is needed; `method` is null then.
 create function begin_post_call(id uuid, claim interval, out method text, out parameters jsonb, out call_number integer,
-    out link text) language plpgsql as $$
+    out link text, out sent_html text) language plpgsql as $$
 declare
     p channel_posts;
     c channels;
@@ -141,7 +142,9 @@ begin
 
     call_number := p.call_number + 1;
     link := p.link;
+    sent_html := case when link = '' and method = 'sendMessage' then p.body ->> 'text' else p.sent_html end;
     update channel_posts set method = begin_post_call.method, call_number = p.call_number + 1, due_at = now() + claim,
+        sent_html = begin_post_call.sent_html,
         searched_id = next_id - 1, called_revision = case when next_id is null then revision else called_revision end
     where placement_id = id;
     if method = 'sendMessage' then

@@ -147,8 +147,9 @@ void add_post_preview(
     response& out, const bot_context& ctx, const update_context& t, const post_preview& preview)
 {
     for (const auto& one : preview.fetched.body.at("texts")) {
-        message m{one.at("html").get<std::string>(),
-            {{url_button(preview.string_field("button"), preview.string_field("link"))}}};
+        message m{one.at("html").get<std::string>()};
+        if (const auto label = preview.string_field("button"); !label.empty())
+            m.rows.push_back({url_button(label, preview.string_field("link"))});
         m.preview_url = preview.string_field("poster_url");
         out.replies.push_back({std::move(m)});
     }

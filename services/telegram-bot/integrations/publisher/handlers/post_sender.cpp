@@ -1,5 +1,6 @@
 #include "integrations/publisher/handlers/post_sender.hpp"
 
+#include "domain/message.hpp"
 #include "storage/send_queue.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -18,6 +19,14 @@ static_assert(max_post_call_delay + post_call_deadline < send_claim_duration);
 
 constexpr std::chrono::milliseconds min_post_poll_delay{20}, max_post_poll_delay{5000};
 
+bool is_copy_of(const post_call& call, const nlohmann::json& forwarded)
+{
+    if (!call.link.empty())
+        return forwarded.dump().find(call.link) != std::string::npos;
+    return has_same_text(
+        call.sent_html, forwarded.value(nlohmann::json::json_pointer("/result/text"), std::string()));
+}
+
 post_call_result parse_post_response(const post_call& call, const base::result<telegram_response>& api_result)
 {
     if (!api_result)
@@ -26,9 +35,7 @@ post_call_result parse_post_response(const post_call& call, const base::result<t
     const auto& text = api_result->description;
     const auto has = [&](std::string_view part) { return text.find(part) != std::string::npos; };
     if (api_result->ok && call.method == "forwardMessage")
-        return {nlohmann::json::parse(api_result->body).dump().find(call.link) != std::string::npos
-                    ? "done"
-                    : "other"};
+        return {is_copy_of(call, nlohmann::json::parse(api_result->body)) ? "done" : "other"};
     if (api_result->ok || has("message is not modified"))
         return {"done", "", api_result->message_id};
     if (api_result->status == 429)

@@ -10,7 +10,7 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(post_call, (), (placement_id, call_number, bot, method, parameters, link))
+BOOST_DESCRIBE_STRUCT(post_call, (), (placement_id, call_number, bot, method, parameters, link, sent_html))
 
 namespace {
 
@@ -48,7 +48,7 @@ constexpr db::statement select_due_posts{"telegram.due_posts", R"(
     false};
 
 constexpr db::statement select_post_call{"telegram.begin_post_call", R"(
-    select $1::uuid as placement_id, $2::text as bot, method, parameters::text, call_number, link
+    select $1::uuid as placement_id, $2::text as bot, method, parameters::text, call_number, link, sent_html
     from begin_post_call($1, $3 * interval '1 second') where method is not null)"};
 
 constexpr db::statement select_post_call_ended{
@@ -68,7 +68,8 @@ std::string post_body_json(const events::post_wanted& e)
     if (e.preview_url)
         out["link_preview_options"] = {
             {"url", *e.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
-    out["reply_markup"]["inline_keyboard"][0][0] = {{"text", e.button_text}, {"url", e.button_url}};
+    if (e.button_text)
+        out["reply_markup"]["inline_keyboard"][0][0] = {{"text", *e.button_text}, {"url", e.button_url}};
     return out.dump();
 }
 
@@ -83,7 +84,7 @@ void publish_outcome_if_final(db::transaction& tx, const base::uuid& placement_i
 void save_post_request(db::transaction& tx, const events::post_wanted& e)
 {
     const auto stored = tx.exec(upsert_wanted_post, e.placement_id, e.channel_id, e.revision, e.attempt,
-        post_body_json(e), e.button_url, e.not_after, e.is_withdrawn);
+        post_body_json(e), e.button_text ? e.button_url : std::string(), e.not_after, e.is_withdrawn);
     if (stored.affected_rows() == 0)
         return;
     publish_outcome_if_final(tx, e.placement_id);

@@ -32,7 +32,8 @@ struct post_call
     std::string bot;
     std::string method;
     std::string parameters; // JSON
-    std::string link;       // only this post contains the URL
+    std::string link;       // only this post contains the URL; empty: the post has no button
+    std::string sent_html;  // by which a post without a button is recognised
 };
 
 // How long until one of the bots may make a call; nullopt if no post has a call to come.

@@ -1,0 +1,204 @@
+#include "domain/facts/contradictions.hpp"
+
+#include "coursegate/input/amount.hpp"
+#include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/input/unicode_properties.hpp"
+#include "coursegate/texts/time_zone_names.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <optional>
+#include <set>
+#include <span>
+
+namespace coursegate::publisher {
+namespace {
+
+// Each entry lists the words of one meaning between blanks. A * stands for any ending.
+constexpr std::array currency_words{" ₽ р руб рубл* rub rouble* ruble* ", " ₴ грн гривн* гривен* uah hryvn* ",
+    " $ usd dollar* доллар* долар* ", " € eur euro euros евро євро ", " usdt ", " ton ",
+    " ⭐ xtr "}; // as in base::currency
+constexpr std::array free_words{" free бесплатн* безкоштовн* безоплатн* "};
+constexpr std::array month_words{" january jan января січня ", " february feb февраля лютого ",
+    " march mar марта березня ", " april apr апреля квітня ", " may мая травня ", " june jun июня червня ",
+    " july jul июля липня ", " august aug августа серпня ", " september sep сентября вересня ",
+    " october oct октября жовтня ", " november nov ноября листопада ", " december dec декабря грудня "};
+constexpr std::array weekday_words{" sunday воскресенье неділю ", " monday понедельник понеділок ",
+    " tuesday вторник вівторок ", " wednesday среду середу ", " thursday четверг четвер ",
+    " friday пятницу п'ятницю ", " saturday субботу суботу "};
+constexpr std::array weekday_prepositions{" on this next в во у эту этот это цю цей "};
+constexpr std::array days_ahead_words{
+    " today tonight сегодня сьогодні ", " tomorrow завтра ", " послезавтра післязавтра "};
+
+// The index of the entry that lists `word`.
+std::optional<unsigned> meaning_of(const std::string& word, std::span<const char* const> entries)
+{
+    for (unsigned i = 0; i < entries.size(); ++i)
+        for (std::string_view rest = entries[i] + 1; !rest.empty(); rest.remove_prefix(rest.find(' ') + 1)) {
+            const auto known = rest.substr(0, rest.find(' '));
+            if (known.ends_with('*') ? word.starts_with(known.substr(0, known.size() - 1)) : word == known)
+                return i;
+        }
+    return std::nullopt;
+}
+
+// The end of the word, number ("1 500,50", "19:00") or other character at `from`. The text ends with blanks.
+std::size_t end_of_token(std::u32string_view text, std::size_t from)
+{
+    const auto is_digit = [&](std::size_t i) { return text[i] >= U'0' && text[i] <= U'9'; };
+    const auto continues_number = [&](std::size_t i) {
+        if (input::general_category(text[i]) == "Zs")
+            return is_digit(i + 1) && is_digit(i + 2) && is_digit(i + 3) && !is_digit(i + 4);
+        const bool is_iso_date = text[i] == U'-' && ((i == from + 4 && text[i + 3] == U'-') ||
+                                                        (i == from + 7 && text[i - 3] == U'-'));
+        return is_digit(i) ||
+               ((text[i] == U'.' || text[i] == U',' || text[i] == U':' || is_iso_date) && is_digit(i + 1));
+    };
+    const auto continues_word = [&](std::size_t i) {
+        return input::is_letter(text[text[i] == U'\'' || text[i] == U'’' ? i + 1 : i]);
+    };
+    auto to = from + 1;
+    while (is_digit(from) ? continues_number(to) : input::is_letter(text[from]) && continues_word(to))
+        ++to;
+    return to;
+}
+
+struct prose_token
+{
+    std::string typed{}; // with the blanks before it
+    std::string word{};  // folded
+};
+
+// The first and the last token are empty, so that each real one has two neighbours.
+std::vector<prose_token> split_prose(std::string_view prose)
+{
+    const auto text = input::to_code_points(prose) + U"    ";
+    std::vector<prose_token> out(1);
+    for (std::size_t done = 0, from = 0; from < text.size(); from = std::max(from + 1, done)) {
+        if (input::general_category(text[from]) == "Zs")
+            continue;
+        const auto to = end_of_token(text, from);
+        const auto typed = input::to_utf8(text.substr(done, to - done));
+        out.push_back({typed, input::fold_for_comparison(typed)});
+        done = to;
+    }
+    out.emplace_back();
+    return out;
+}
+
+// "19:30" → "00:00"
+std::string shape_of(std::string word)
+{
+    std::ranges::replace_if(word, [](char c) { return c >= '0' && c <= '9'; }, '0');
+    return word;
+}
+
+std::optional<base::money> read_price(const std::string& number, const std::string& unit)
+{
+    const auto index = meaning_of(unit, currency_words);
+    if (!index)
+        return std::nullopt;
+    const auto currency = static_cast<base::currency>(*index);
+    const auto amount = input::parse_amount(number, base::decimals_of(currency)).value;
+    return amount ? base::parse_money(amount->decimal, currency) : std::nullopt;
+}
+
+// This function and the next return the wrong words around `token`, or an empty text.
+std::string wrong_price_at(
+    const prose_token& before, const prose_token& token, const prose_token& after, const post_facts& f)
+{
+    const auto is_wrong = [&](const base::money& named) {
+        return std::ranges::none_of(f.prices, [&](const base::money& real) {
+            return real == named ||
+                   (f.is_lowest_price && real.currency == named.currency && real.parts < named.parts);
+        });
+    };
+    if (const auto price = read_price(token.word, after.word))
+        return is_wrong(*price) ? token.typed + after.typed : "";
+    if (const auto price = read_price(token.word, before.word); price && !token.typed.starts_with(' '))
+        return is_wrong(*price) ? before.typed + token.typed : "";
+    const bool says_free = meaning_of(token.word, free_words) && before.word != "feel" &&
+                           before.word != "-" && before.word != "/";
+    return says_free && std::ranges::count(f.prices, 0, &base::money::parts) == 0 ? token.typed : "";
+}
+
+std::string wrong_day_at(const prose_token& before, const prose_token& token, const prose_token& after,
+    std::chrono::sys_days start, std::chrono::sys_days today)
+{
+    const std::chrono::year_month_day date(start);
+    const auto day = static_cast<unsigned>(date.day()), month = static_cast<unsigned>(date.month());
+    const auto year = static_cast<int>(date.year());
+    const auto shape = shape_of(token.word);
+    if (shape == "0" || shape == "00") {
+        const auto following = meaning_of(after.word, month_words);
+        const auto named = following ? following : meaning_of(before.word, month_words);
+        if (named && (*named + 1 != month || std::stoul(token.word) != day))
+            return following ? token.typed + after.typed : before.typed + token.typed;
+    }
+    bool is_wrong = false;
+    if (shape == "00.00.0000" || shape == "0.00.0000")
+        is_wrong = fmt::format("{:0>10}", token.word) != fmt::format("{:02}.{:02}.{}", day, month, year);
+    else if (shape == "00.00" && token.word.substr(3) >= "01" && token.word.substr(3) <= "12")
+        is_wrong = token.word != fmt::format("{:02}.{:02}", day, month);
+    else if (shape == "0000-00-00")
+        is_wrong = token.word != fmt::format("{}-{:02}-{:02}", year, month, day);
+    else if (const auto ahead = meaning_of(token.word, days_ahead_words))
+        is_wrong = today + std::chrono::days(*ahead) != start;
+    else if (const auto weekday = meaning_of(token.word, weekday_words);
+        weekday && meaning_of(before.word, weekday_prepositions))
+        is_wrong = std::chrono::weekday(*weekday) != std::chrono::weekday(start);
+    return is_wrong ? token.typed : "";
+}
+
+// A text that names the start may name other times too: the doors, the end, another zone.
+std::string wrong_time_in(const std::vector<prose_token>& tokens, std::chrono::minutes start)
+{
+    std::string out;
+    for (std::size_t i = 1; i + 1 < tokens.size(); ++i) {
+        const auto& word = tokens[i].word;
+        if (const auto shape = shape_of(word); shape != "0:00" && shape != "00:00")
+            continue;
+        const int hour = tokens[i + 1].word == "pm" ? std::stoi(word) % 12 + 12 : std::stoi(word);
+        if (hour * 60 + std::stoi(word.substr(word.size() - 2)) == start.count())
+            return "";
+        if (out.empty())
+            out = word;
+    }
+    return out;
+}
+
+} // namespace
+
+std::vector<text_finding> find_contradictions(
+    std::string_view prose, const post_facts& f, base::time_point published_at)
+{
+    using namespace std::chrono;
+    std::vector<text_finding> out;
+    std::set<std::string> seen{""};
+    const auto add = [&](const std::string& rule, std::string_view typed) {
+        const auto sentence = rule == "wrong_price"
+                                  ? texts::say("“{found}” does not match the current price.")
+                                  : texts::say("“{found}” does not match the start of the event.");
+        if (const auto found = input::clean_text(typed); seen.insert(found).second)
+            out.push_back({rule, found, {sentence, {{"found", found}}}});
+    };
+    const auto tokens = split_prose(prose);
+    for (std::size_t i = 1; i + 1 < tokens.size() && !f.prices.empty(); ++i)
+        add("wrong_price", wrong_price_at(tokens[i - 1], tokens[i], tokens[i + 1], f));
+    if (!f.starts_at || *f.starts_at <= published_at)
+        return out;
+    const auto local = [&](base::time_point t) {
+        return floor<minutes>(t) + minutes(texts::offset_of_zone(f.time_zone, t));
+    };
+    const auto start = local(*f.starts_at), now = local(published_at);
+    for (std::size_t i = 1; i + 1 < tokens.size(); ++i)
+        add("wrong_date",
+            wrong_day_at(tokens[i - 1], tokens[i], tokens[i + 1], floor<days>(start), floor<days>(now)));
+    add("wrong_date", wrong_time_in(tokens, start - floor<days>(start)));
+    return out;
+}
+
+} // namespace coursegate::publisher
