@@ -79,7 +79,7 @@ async function offerToRita(page, checkPage) {
   await page.getByRole('button', { name: 'Preview' }).click();
   await page.getByRole('alert').getByText('misspelled').waitFor();
   await checkPage('refused');
-  await page.getByLabel('Message text').fill('Hello, {name}! Half price until Friday.');
+  await page.getByLabel('Message text').fill('Hello, {{name}}! Half price until Friday.');
   await page.getByRole('button', { name: 'Preview' }).click();
   await page.getByText("1 student: 1 unreachable").waitFor();
   assert.equal(await page.getByRole('button', { name: /^Send/ }).count(), 0);

@@ -8,8 +8,8 @@ import { launch, screens } from './browser.mjs';
 
 const COURSE = 247644;
 const MESSAGE = {
-  en: { subject: 'Live Q&A tonight', text: 'Hello, {name}!\n\nWe meet at 19:00. Bring your questions about “{lesson}”.' },
-  ru: { subject: 'Встреча сегодня вечером', text: 'Здравствуйте, {name}!\n\nЖдём вас в 19:00 с вопросами по уроку «{lesson}».' },
+  en: { subject: 'Live Q&A tonight', text: 'Hello, {{name}}!\n\nWe meet at 19:00. Bring your questions about “{{lesson}}”.' },
+  ru: { subject: 'Встреча сегодня вечером', text: 'Здравствуйте, {{name}}!\n\nЖдём вас в 19:00 с вопросами по уроку «{{lesson}}».' },
 };
 
 const follow = (selector) => async (page) => page.goto(await page.locator(selector).first().evaluate((link) => link.href));

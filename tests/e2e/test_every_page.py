@@ -152,7 +152,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
         for course in (COURSE, 5)
     ]
     broadcast = world.gateway(
-        "POST", "/v1/broadcasts", {"course_id": COURSE, "audience": "everybody", "text": "Hello, {name}!"}
+        "POST", "/v1/broadcasts", {"course_id": COURSE, "audience": "everybody", "text": "Hello, {{name}}!"}
     )
     ((channel,),) = world.sql(
         "insert into telegram.channels (bot, chat_id, kind, title, course_id, admin_since, can_invite, can_restrict)"

@@ -72,7 +72,7 @@ def add_core_samples(school):
     world.set_free_lessons(school.lessons[1])
     school.sign_in("student").send("/help/ask", "/help/ask", text="Where is my video?")
     ((ids["question"],),) = world.sql("select question_id::text from accounts.questions")
-    broadcast = {"course_id": COURSE, "audience": "everybody", "text": "Hello, {name}!"}
+    broadcast = {"course_id": COURSE, "audience": "everybody", "text": "Hello, {{name}}!"}
     ids["broadcast"] = world.gateway("POST", "/v1/broadcasts", broadcast)["broadcast_id"]
     world.sql(
         "insert into telegram.channels (bot, chat_id, kind, title, course_id, admin_since, can_invite, can_restrict)"

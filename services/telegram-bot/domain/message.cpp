@@ -1,6 +1,8 @@
 #include "domain/message.hpp"
 
 #include "coursegate/base/bidi_controls.hpp"
+#include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <algorithm>
 
@@ -108,14 +110,7 @@ std::string prevent_autolinks(std::string_view text)
 
 std::string truncate_text(std::string_view text, std::size_t limit)
 {
-    std::size_t count = 0, cut = 0; // `cut`: the offset after the first `limit` - 1 characters
-    for (std::size_t at = 0; at < text.size(); at = next_char_offset(text, at)) {
-        if (++count == limit)
-            cut = at;
-        if (count > limit)
-            return std::string(text.substr(0, cut)) + std::string(limit == 0 ? "" : ellipsis);
-    }
-    return std::string(text);
+    return input::shorten(text, limit);
 }
 
 std::string truncate_html(std::string html, std::size_t limit)
@@ -141,7 +136,10 @@ std::string truncate_html(std::string html, std::size_t limit)
             open_at_cut = open;
         }
         if (count > limit) {
-            std::string out(text.substr(0, cut));
+            // The cut may move back to keep an emoji whole, but not into a tag or an entity.
+            const auto run = text.substr(0, cut).find_last_of(">;") + 1;
+            std::string out(text.substr(0, run));
+            out += input::grapheme_prefix(text.substr(run), site::utf8_length(text.substr(run, cut - run)));
             out += ellipsis;
             for (auto tag = open_at_cut.rbegin(); tag != open_at_cut.rend(); ++tag)
                 out += "</" + std::string(*tag) + ">";
@@ -151,6 +149,17 @@ std::string truncate_html(std::string html, std::size_t limit)
         at = entity_end == std::string_view::npos ? next_char_offset(text, at) : entity_end + 1;
     }
     return html;
+}
+
+bool has_same_text(std::string_view html, std::string_view text)
+{
+    std::string visible;
+    for (bool is_in_tag = false; const char c : html)
+        if (c == '<' || c == '>')
+            is_in_tag = c == '<';
+        else if (!is_in_tag)
+            visible += c;
+    return input::fold_for_comparison(visible) == input::fold_for_comparison(escape_keeping_links(text));
 }
 
 } // namespace coursegate::telegram_bot

@@ -51,6 +51,9 @@ std::string truncate_text(std::string_view text, std::size_t limit);
 // are open at the cut.
 std::string truncate_html(std::string html, std::size_t limit);
 
+// Whether `text` is what Telegram has made of our `html`. Telegram may change blanks and invisible characters.
+bool has_same_text(std::string_view html, std::string_view text);
+
 inline constexpr std::size_t max_message_length = 4096; // characters, after Telegram has read the HTML
 inline constexpr std::size_t max_callback_bytes = 64;   // bytes
 

@@ -1,5 +1,6 @@
 #include "domain/message_templates.hpp"
 
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -27,14 +28,56 @@ constexpr auto message_templates = std::to_array<message_template>({
         say("You are almost there! Pass “{lesson}” to complete the course.")},
 });
 
-// "{nmae}" is a typo; "{x}" and "{ return 1; }" are code in a course about programming.
-bool is_misspelled_placeholder(std::string_view word)
+// The catalogue writes {name}, and authors write {{name}}.
+std::string with_double_braces(std::string_view pattern)
+{
+    std::string out;
+    for (const char c : pattern)
+        out.append(c == '{' || c == '}' ? 2 : 1, c);
+    return out;
+}
+
+bool is_broadcast_placeholder(std::string_view name)
+{
+    return name == "name" || name == "lesson" || name == "course";
+}
+
+bool resembles_placeholder(std::string_view word)
 {
     const auto resembles = [&](std::string_view known) {
-        return word != known && std::ranges::is_permutation(
-                                    word, known, [](char a, char b) { return (a | 0x20) == (b | 0x20); });
+        return std::ranges::is_permutation(
+            word, known, [](char a, char b) { return (a | 0x20) == (b | 0x20); });
     };
     return resembles("name") || resembles("lesson") || resembles("course");
+}
+
+// "{{nmae}}" and "{name}" are slips that every student would read; "{x}" is code in a course about programming.
+void check_placeholders(const site::text_line& line, const std::string& field)
+{
+    for (const auto& span : line) {
+        const bool is_slip = span.placeholder.empty() ? std::ranges::any_of(texts::placeholders_in(span.text),
+                                                            resembles_placeholder)
+                                                      : !is_broadcast_placeholder(span.placeholder);
+        if ((is_slip && !span.is_code) || span.url == "{{link}}")
+            throw site::invalid(field,
+                input::error_message{std::string(say(
+                    "A placeholder is misspelled. Write name, lesson or course in double curly braces, and put code between backticks (`)."))});
+    }
+}
+
+site::rendered_message fill_and_render(std::vector<site::text_line> lines, const placeholder_values& values)
+{
+    for (auto& line : lines)
+        for (std::size_t i = 0; i < line.size(); ++i) {
+            const auto& name = line[i].placeholder;
+            if (is_broadcast_placeholder(name))
+                line[i].text = name == "name"     ? values.name
+                               : name == "lesson" ? values.lesson
+                                                  : values.course;
+            if (name == "name" && values.name.empty() && i > 0)
+                line[i - 1].text.erase(line[i - 1].text.find_last_not_of(", ") + 1);
+        }
+    return site::render_message(lines);
 }
 
 } // namespace
@@ -53,6 +96,7 @@ message_content default_message(const texts::catalogue& all, audience::kind who,
         out.subject = all.translated_pattern(language, found->subject);
         out.text += all.translated_pattern(language, found->text);
     }
+    out.text = with_double_braces(out.text);
     return out;
 }
 
@@ -70,42 +114,37 @@ message_content translate_default_text(
     return written;
 }
 
-std::string fill_placeholders(
-    std::string_view text, const std::string& name, const std::string& lesson, const std::string& course)
+site::rendered_message render_broadcast_text(std::string_view text, const placeholder_values& values)
 {
-    const std::array<std::pair<std::string_view, std::string_view>, 5> placeholders{{
-        {name.empty() ? ", {name}" : "{name}", name},
-        {name.empty() ? " {name}" : "{name}", name},
-        {"{name}", name},
-        {"{lesson}", lesson},
-        {"{course}", course},
-    }};
-    std::string out;
-    while (!text.empty()) {
-        const auto* const found = std::ranges::find_if(
-            placeholders, [&](const auto& placeholder) { return text.starts_with(placeholder.first); });
-        out += found == placeholders.end() ? text.substr(0, 1) : found->second;
-        text.remove_prefix(found == placeholders.end() ? 1 : found->first.size());
-    }
-    return out;
+    return fill_and_render(site::parse_message(text), values);
+}
+
+std::string render_broadcast_subject(const std::string& subject, const placeholder_values& values)
+{
+    return input::clean_text(fill_and_render({site::split_placeholders({.text = subject})}, values).plain);
+}
+
+bool has_lesson_placeholder(const message_content& content)
+{
+    auto lines = site::parse_message(content.text);
+    lines.push_back(site::split_placeholders({.text = content.subject}));
+    return std::ranges::any_of(lines, [](const auto& line) {
+        return std::ranges::count(line, std::string_view("lesson"), &site::text_span::placeholder) > 0;
+    });
 }
 
 message_content validate_content(const message_content& typed)
 {
-    message_content out{site::validate_line(typed.subject, "subject", max_subject_length), typed.text};
-    std::erase_if(
-        out.text, [](char c) { return static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t'; });
-    out.text.erase(out.text.find_last_not_of(" \t\n") + 1);
-    out.text.erase(0, out.text.find_first_not_of(" \t\n"));
+    message_content out{
+        site::validate_line(typed.subject, "subject", max_subject_length), input::clean_lines(typed.text)};
     if (out.text.empty())
         throw site::invalid("text", input::error_message{std::string(say("The message is empty."))});
     if (site::utf8_length(out.text) > max_broadcast_length)
         throw site::invalid("text", input::error_message{std::string(
                                         say("The message is too long. The limit is 3,000 characters."))});
-    for (const auto placeholder : texts::placeholders_in(out.text))
-        if (is_misspelled_placeholder(placeholder))
-            throw site::invalid("text",
-                input::error_message{std::string(say("A placeholder in curly braces is misspelled."))});
+    check_placeholders(site::split_placeholders({.text = out.subject}), "subject");
+    for (const auto& line : site::parse_message(out.text))
+        check_placeholders(line, "text");
     return out;
 }
 

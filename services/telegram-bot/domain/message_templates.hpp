@@ -3,6 +3,7 @@
 
 #include "domain/broadcast_audience_and_pacing.hpp"
 
+#include "coursegate/site/markdown_message.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <array>
@@ -14,7 +15,7 @@ namespace coursegate::telegram_bot {
 struct message_content
 {
     std::string subject; // one line; may be empty
-    std::string text;    // plain, with the placeholders {name}, {lesson} and {course}
+    std::string text;    // Markdown; both may have the placeholders {{name}}, {{lesson}} and {{course}}
 
     bool operator==(const message_content&) const = default;
 };
@@ -30,9 +31,15 @@ message_content default_message(const texts::catalogue& all, audience::kind who,
 message_content translate_default_text(
     const texts::catalogue& all, message_content written, std::string_view language);
 
-// Fills in the placeholders. Without a name, the comma or blank before {name} goes too: "Hello, {name}!" → "Hello!".
-std::string fill_placeholders(
-    std::string_view text, const std::string& name, const std::string& lesson, const std::string& course);
+struct placeholder_values
+{
+    std::string name, lesson, course;
+};
+// These fill in the placeholders. Without a name, the comma or blank before it goes too: "Hello, {{name}}!" → "Hello!".
+site::rendered_message render_broadcast_text(std::string_view text, const placeholder_values& values);
+std::string render_broadcast_subject(const std::string& subject, const placeholder_values& values);
+
+bool has_lesson_placeholder(const message_content& content);
 
 // In characters. Telegram's apps cut a text of more than 4096 into several messages, mostly between paragraphs, so a
 // text of about that length may be only the first part of a longer one.

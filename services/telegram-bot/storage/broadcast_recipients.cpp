@@ -165,7 +165,7 @@ std::vector<T> column_slice(const pqxx::result& rows, const char* name, int firs
 
 bool needs_lesson(const broadcast& b)
 {
-    return is_automation_trigger(b.to.who) || b.text.find("{lesson}") != std::string::npos;
+    return is_automation_trigger(b.to.who) || has_lesson_placeholder({b.subject, b.text});
 }
 
 } // namespace

@@ -77,10 +77,17 @@ TEST_CASE("forged callback data yields empty arguments")
 
 TEST_CASE("placeholders are filled in once, and code in curly braces is kept")
 {
-    CHECK(fill_placeholders("Hi, {name}! {lesson} of {course}: {x}", "{course}", "Loops", "C") ==
-          "Hi, {course}! Loops of C: {x}");
-    CHECK(fill_placeholders("Hi, {name}! Dear {name}.", "", "", "") == "Hi! Dear.");
+    const auto message = render_broadcast_text(
+        "Hi, **{{name}}**! [{{ lesson }}](https://a.test) of {{course}}: {x} `{{name}}`",
+        {"{{course}}", "*<Loops>*", "C"});
+    CHECK(
+        message.html ==
+        "Hi, <b>{{course}}</b>! <a href=\"https://a.test\">*&lt;Loops&gt;*</a> of C: {x} <code>{{name}}</code>");
+    CHECK(message.plain == "Hi, {{course}}! *<Loops>* (https://a.test) of C: {x} {{name}}");
+    CHECK(render_broadcast_subject("*Hi*, {{name}}! Dear {{name}}.", {}) == "*Hi*! Dear.");
+    CHECK_NOTHROW(validate_content({"", "`{name} {{user}}`"}));
     CHECK(validate_content({" A ", "\r\n for (;;) {i}\r\nb \n"}) == message_content{"A", "for (;;) {i}\nb"});
-    for (const std::string& text : {std::string(" \n"), std::string("Hi, {Nmae}"), std::string(3001, 'x')})
+    for (const std::string& text :
+        {std::string(" \n"), std::string("Hi, {{Nmae}}"), std::string("Hi, {name}"), std::string(3001, 'x')})
         CHECK_THROWS(validate_content({"", text}));
 }

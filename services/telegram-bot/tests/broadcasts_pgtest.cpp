@@ -18,7 +18,7 @@ async::task<response> draft_broadcast_to_all(staff_fixture& w, std::string text)
     const auto courses = co_await w.press_button(author, "cast_new");
     const auto text_wanted =
         co_await w.press_button(author, staff_fixture::button_data(courses, "All students"));
-    CHECK(staff_fixture::text_of(text_wanted).find("plain text") != std::string::npos);
+    CHECK(staff_fixture::text_of(text_wanted).find("Markdown") != std::string::npos);
     co_return co_await w.send_text(author, std::move(text));
 }
 
@@ -395,6 +395,9 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
         const bool queued = co_await testkit::eventually_async(10s, is_queued);
         CHECK(queued);
         co_await first.stop();
+        CHECK_THAT(w.query_value("select body from telegram.messages where chat_id = 1000"),
+            Catch::Contains("Hello, Ann!") && Catch::Contains("/app/lessons/501") &&
+                Catch::Contains("/block-sender?token="));
         w.sql("update telegram.chats set gone_at = now() where chat_id = 1002;"
               "update telegram.messages set state = 'refused', done_at = now() where chat_id = 1002");
         co_await run_broadcasts_to_completion(w);
@@ -402,9 +405,6 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
     CHECK(w.query_value(
               "select concat_ws(' ', recipients, sent, by_mail, declined, gone) from telegram.broadcasts") ==
           "10 9 5 1 0");
-    CHECK_THAT(w.query_value("select body from telegram.messages where chat_id = 1000"),
-        Catch::Contains("Hello, Ann!") && Catch::Contains("/app/lessons/501") &&
-            Catch::Contains("/block-sender?token="));
     CHECK_THAT(mail_to("1001", "subject || body"),
         Catch::StartsWith("Python <3: Need a hand?Hello, Ann!\n\nIt looks like “Loops”") &&
             Catch::Contains("https://school.example/lessons/501"));

@@ -43,7 +43,8 @@ TEST_CASE("a long text ends with an ellipsis, and never in the middle of a chara
     CHECK(truncate_text("привет", 5) == "прив…");
     CHECK(truncate_text("привет", 1) == "…");
     CHECK(truncate_text("привет", 0).empty());
-    CHECK(truncate_text("👩‍🚀 a", 2) == "👩…");
+    CHECK(truncate_text("👩‍🚀 a", 2) == "…");
+    CHECK(truncate_html("<b>a👩‍🚀 b</b>", 3) == "<b>a…</b>");
 }
 
 TEST_CASE("a message that is too long is truncated by visible length, with its tags closed")

@@ -83,7 +83,7 @@ async::task<http::response> preview_broadcast_route(
         found.example.locale = who.language.empty() ? "en" : who.language;
         const auto personalized = personalize_broadcast(ctx.bot_ctx, b, found.example);
         return nlohmann::json{{"reach", recipient_counts_json(found.reach)},
-            {"subject", personalized.heading}, {"text", personalized.text}};
+            {"subject", personalized.heading}, {"text", personalized.body.plain}};
     };
     const auto found = co_await ctx.bot_ctx.db.snapshot(read);
     co_return http::response::json(200, found);

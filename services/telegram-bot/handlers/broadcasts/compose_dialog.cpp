@@ -31,7 +31,8 @@ std::string lesson_title(const std::vector<courses::lesson>& all, std::int64_t i
 response text_prompt(const update_context& t, std::int64_t course_id, const audience& to)
 {
     message m;
-    m.html = t.tr.text(say("Enter your message as plain text. You will see a preview before it is sent."));
+    m.html =
+        t.tr.text(say("Enter your message. You can use Markdown. You will see a preview before it is sent."));
     if (is_automation_trigger(to.who))
         m.rows.push_back({callback_button("📝 " + t.tr.text(say("Use message template")),
             "cast_ready_" + std::to_string(course_id) + "_" + to_string(to))});

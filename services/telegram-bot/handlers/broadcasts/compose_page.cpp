@@ -70,8 +70,8 @@ nlohmann::json preview_json(
 {
     example.locale = v.language();
     const auto personalized = personalize_broadcast(ctx, b, example);
-    return {{"heading", personalized.heading}, {"body", personalized.text}, {"button", personalized.button},
-        {"answer", personalized.reply_hint}, {"digest", content_digest(b)},
+    return {{"heading", personalized.heading}, {"body", personalized.body.html},
+        {"button", personalized.button}, {"answer", personalized.reply_hint}, {"digest", content_digest(b)},
         {"is_ready", translate_default_text(ctx.texts, {"", b.text}, "en") !=
                          translate_default_text(ctx.texts, {"", b.text}, "ru")}};
 }

@@ -17,8 +17,9 @@ nlohmann::json history_row(const texts::localizer& v, const broadcast& b)
 {
     return {{"path", "/admin/letters/" + base::to_string(b.id)},
         {"subject", !b.subject.empty() ? b.subject
-                    : !b.text.empty()  ? truncate_text(fill_placeholders(b.text, "", "…", b.course_title), 60)
-                                       : v.text(texts::say("Message"))},
+                    : !b.text.empty()
+                        ? truncate_text(render_broadcast_text(b.text, {"", "…", b.course_title}).plain, 60)
+                        : v.text(texts::say("Message"))},
         {"when", v.format_time(b.created_at)}, {"course_title", b.course_title},
         {"audience", audience_title(v, b.to)},
         {"writer", b.is_automatic ? v.text(texts::say("sent automatically")) : b.author},
@@ -58,7 +59,7 @@ async::task<http::response> broadcast_details_page(
     };
     auto readers = co_await ctx.bot_ctx.db.snapshot(read);
     auto data = history_row(site::page_translator(ctx.pages, who), b);
-    data["text"] = b.text;
+    data["text"] = site::render_message(site::parse_message(b.text)).html;
     data["is_under_way"] = b.is_in_progress();
     data["may_stop"] = b.is_in_progress() && b.state != "stopping" && can_stop_broadcast(rights_of(who), b);
     if (site::drop_extra_row(readers, history_rows))

@@ -33,9 +33,11 @@ personalized_message personalize_broadcast(const bot_context& ctx, const broadca
 {
     const auto content = translate_default_text(ctx.texts, {b.subject, b.text}, r.locale);
     personalized_message out;
-    out.heading = r.course_title + (content.subject.empty() ? "" : ": ") + content.subject;
-    out.text = fill_placeholders(
-        content.text, r.first_name, r.lesson_id ? r.lesson_title : r.course_title, r.course_title);
+    const placeholder_values values{
+        r.first_name, r.lesson_id ? r.lesson_title : r.course_title, r.course_title};
+    out.heading = r.course_title + (content.subject.empty() ? "" : ": ") +
+                  render_broadcast_subject(content.subject, values);
+    out.body = render_broadcast_text(content.text, values);
     if (r.lesson_id && !ctx.site.empty()) {
         out.button = ctx.texts.text(r.locale, say("Go to lesson"));
         out.lesson_path = "/lessons/" + std::to_string(*r.lesson_id);
@@ -52,8 +54,7 @@ message to_telegram_message(const bot_context& ctx, const broadcast& b, const re
 {
     const auto personalized = personalize_broadcast(ctx, b, r);
     message out;
-    out.html =
-        "<b>" + escape_html(personalized.heading) + "</b>\n\n" + escape_keeping_links(personalized.text);
+    out.html = "<b>" + escape_html(personalized.heading) + "</b>\n\n" + personalized.body.html;
     if (!personalized.reply_hint.empty())
         out.html += "\n\n" + escape_keeping_links(personalized.reply_hint);
     if (!personalized.button.empty())
@@ -67,7 +68,7 @@ message to_telegram_message(const bot_context& ctx, const broadcast& b, const re
 message_content to_email(const bot_context& ctx, const broadcast& b, const recipient& r)
 {
     const auto personalized = personalize_broadcast(ctx, b, r);
-    message_content out{personalized.heading, personalized.text + "\n"};
+    message_content out{personalized.heading, personalized.body.plain + "\n"};
     if (!personalized.button.empty())
         out.text += "\n" + personalized.button + ":\n" + ctx.site + personalized.lesson_path + "\n";
     if (!personalized.reply_hint.empty())

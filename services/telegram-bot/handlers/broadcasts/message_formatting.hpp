@@ -9,11 +9,11 @@
 
 namespace coursegate::telegram_bot {
 
-// A message filled in for one recipient, in `r.locale`. All are plain text.
+// A message filled in for one recipient, in `r.locale`. The strings are plain text.
 struct personalized_message
 {
     std::string heading; // the course and the subject
-    std::string text;
+    site::rendered_message body;
     std::string button;      // leads to the lesson; empty: there is none
     std::string lesson_path; // "/lessons/501"
     std::string reply_hint;  // a line that says where to reply; may be empty

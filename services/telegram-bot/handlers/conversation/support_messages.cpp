@@ -4,6 +4,7 @@
 #include "handlers/conversation/formatting.hpp"
 
 #include "coursegate/input/safe_link.hpp"
+#include "coursegate/site/markdown_message.hpp"
 
 namespace coursegate::telegram_bot {
 
@@ -15,7 +16,7 @@ button contact_support_button(const texts::localizer& v, std::int64_t course_id)
         course_id == 0 ? "ask" : make_callback_data("ask", {course_id}));
 }
 
-std::string support_reply_html(std::string_view text)
+static std::string without_misleading_links(std::string_view text)
 {
     std::string out;
     while (!text.empty()) {
@@ -23,9 +24,24 @@ std::string support_reply_html(std::string_view text)
         text.remove_prefix(word.size());
         const auto link = word.substr(std::min(word.find("http"), word.size()));
         const bool misleads = word.find("://") != word.npos && !input::is_safe_link(link);
-        out += misleads ? escape_html(word) : escape_keeping_links(word);
+        out += misleads ? prevent_autolinks(word) : std::string(word);
     }
     return out;
+}
+
+std::string support_reply_html(std::string_view text)
+{
+    return escape_keeping_links(without_misleading_links(text));
+}
+
+std::string faq_answer_html(std::string_view markdown)
+{
+    auto lines = site::parse_message(markdown);
+    for (auto& line : lines)
+        for (auto& span : line)
+            if (!span.is_code)
+                span.text = without_misleading_links(span.text);
+    return site::render_message(lines).html;
 }
 
 message support_error_message(const texts::localizer& v, const gateway_response& no)

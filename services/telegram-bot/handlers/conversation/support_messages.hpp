@@ -14,6 +14,8 @@ button contact_support_button(const texts::localizer& v, std::int64_t course_id 
 
 // Escapes what staff wrote. Links stay tappable, except those that input::is_safe_link rejects.
 std::string support_reply_html(std::string_view text);
+// The same for an answer of the FAQ, which is Markdown.
+std::string faq_answer_html(std::string_view markdown);
 
 // Why the gateway rejected a message, and what to do.
 message support_error_message(const texts::localizer& v, const gateway_response& no);

@@ -70,7 +70,7 @@ async::task<response> show_faq_entry(bot_context& ctx, const update_context& t)
     const auto entry = co_await ctx.db.read_once(query);
     if (!entry)
         co_return co_await show_help(ctx, t);
-    message m{"<b>" + escape_html(entry->question) + "</b>\n\n" + support_reply_html(entry->answer)};
+    message m{"<b>" + escape_html(entry->question) + "</b>\n\n" + faq_answer_html(entry->answer)};
     m.rows.push_back({contact_support_button(t.tr, entry->course_id)});
     m.rows.push_back({callback_button(t.tr.text(say("Back to help")), "help")});
     co_return response::edit_or_send(t, std::move(m));

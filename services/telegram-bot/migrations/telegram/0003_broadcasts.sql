@@ -102,7 +102,8 @@ returns table (chat_id bigint, user_id uuid) language sql stable as $$
 
 create view v_broadcast_recipients as
     select r.user_id, coalesce(r.course_id, b.course_id) as course_id, b.started_at, r.place,
-        coalesce(nullif(b.subject, ''), left(b.body, 60)) as subject,
+        -- A cut between words splits no emoji.
+        coalesce(nullif(b.subject, ''), substring(left(b.body || ' ', 61) from '^(.+)\s'), left(b.body, 60)) as subject,
         case when r.outcome is null then case when b.state = 'stopped' then 'withdrawn' else 'waiting' end
             when r.outcome = 'sent' then case when r.bot = '' then 'by_email' else 'by_telegram' end
             when r.outcome in ('gone', 'declined') then 'unreachable' else r.outcome end as outcome,
