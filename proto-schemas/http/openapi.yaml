@@ -3138,7 +3138,7 @@ paths:
               properties:
                 list: {$ref: '#/components/schemas/FaqListName'}
                 question: {type: string, minLength: 1, maxLength: 200}
-                answer: {$ref: '#/components/schemas/TypedText'}
+                answer: {type: string, minLength: 1, maxLength: 2000, description: Markdown.}
             example: {list: course/247644, question: 'Is there a certificate?', answer: 'Yes, after the last lesson.'}
       responses:
         '201':
@@ -3202,7 +3202,7 @@ paths:
               additionalProperties: false
               properties:
                 question: {type: string, minLength: 1, maxLength: 200}
-                answer: {$ref: '#/components/schemas/TypedText'}
+                answer: {type: string, minLength: 1, maxLength: 2000, description: Markdown.}
                 position: {type: integer, minimum: 1, maximum: 30}
             example: {position: 1}
       responses:
@@ -4182,7 +4182,7 @@ paths:
                           type: string
                           description: >-
                             Each daemon declares its own kinds, so expect others than these. For operators, without a
-                            course: letters, payments, backup, backup_proof. In a course: stepik_away: Stepik is not
+                            course: letters, email_budget, payments, backup, backup_proof. In a course: stepik_away: Stepik is not
                             responding; sweeps_late: the daemon that reads Stepik is behind; grants_failing,
                             revocations_failing: calls have failed or had no readable outcome for two minutes;
                             calls_late: calls have not gone out for three minutes; stepik: keys or permissions block the
@@ -4267,7 +4267,7 @@ paths:
               properties:
                 name: {type: string, nullable: true, maxLength: 60, description: Defaults to Coursegate if omitted or null.}
                 accent: {type: string, nullable: true, pattern: '^#[0-9A-Fa-f]{6}$', description: Uses the default color if omitted or null.}
-                mark: {type: string, nullable: true, description: "A base64 PNG or JPEG of at most 700 KB, which is scaled down. Null removes it. Unchanged if omitted."}
+                mark: {type: string, nullable: true, description: "A JPEG, PNG or WebP of up to 25 MB and 50 megapixels in Base64. Null removes it. Unchanged if omitted."}
             example: {name: Python School, accent: '#7a3ea8'}
       responses:
         '200': *school
@@ -5550,7 +5550,7 @@ components:
         list: {$ref: '#/components/schemas/FaqListName'}
         position: {type: integer, minimum: 1}
         question: {type: string}
-        answer: {$ref: '#/components/schemas/TypedText'}
+        answer: {type: string, minLength: 1, maxLength: 2000, description: Markdown.}
     FaqLists:
       type: object
       required: [lists]

@@ -4,6 +4,7 @@
 #include "domain/money.hpp"
 
 #include "coursegate/input/safe_link.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -50,13 +51,7 @@ inline std::string json_safe_url(const nlohmann::json& j, const char* name)
 // The first `max_length` characters of UTF-8 text.
 inline std::string truncate_utf8(std::string_view text, std::size_t max_length)
 {
-    std::size_t end = 0;
-    for (std::size_t characters = 0; end < text.size(); ++end) {
-        const bool begins = (static_cast<unsigned char>(text[end]) & 0xC0) != 0x80;
-        if (begins && characters++ == max_length)
-            break;
-    }
-    return std::string(text.substr(0, end));
+    return std::string(input::grapheme_prefix(text, max_length));
 }
 
 // Serializes JSON. Invalid UTF-8 in a title is replaced, so that the buyer's payment does not fail on it.

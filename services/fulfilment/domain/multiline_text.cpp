@@ -1,6 +1,7 @@
 #include "domain/multiline_text.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -24,17 +25,9 @@ site::request_error text_validation_error(
 std::string validate_multiline_text(
     std::string_view text, const std::string& field, std::size_t max_length, std::size_t min_length)
 {
-    text = base::trimmed(text);
-    std::string out;
-    while (!text.empty()) {
-        const auto end = std::min(text.find('\n'), text.size());
-        const auto line = site::validate_line(text.substr(0, end), field, text.size());
-        if (!line.empty() || !out.ends_with("\n\n"))
-            out += line + '\n';
-        text.remove_prefix(std::min(end + 1, text.size()));
-    }
-    if (!out.empty())
-        out.pop_back();
+    if (!site::is_utf8(text))
+        throw site::invalid(field, "Must be valid UTF-8 text.");
+    auto out = input::clean_lines(text);
     const auto length = site::utf8_length(out);
     if (length < min_length)
         throw text_validation_error(field, say("This field is required."), max_length);
@@ -58,12 +51,8 @@ std::vector<std::string> non_empty_lines(std::string_view text)
 
 std::string truncate_text(std::string_view text, std::size_t max_length)
 {
-    std::size_t at = 0;
-    for (std::size_t n = 0; at < text.size(); ++at)
-        if ((static_cast<unsigned char>(text[at]) & 0xc0) != 0x80 &&
-            n++ == max_length) // skips continuation bytes
-            break;
-    return std::string(text.substr(0, at)) + (at < text.size() ? "…" : "");
+    const auto kept = input::grapheme_prefix(text, max_length);
+    return std::string(kept) + (kept.size() < text.size() ? "…" : "");
 }
 
 } // namespace coursegate::fulfilment

@@ -107,7 +107,7 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
     const auto sent = c.b.get("/lessons/501");
     CHECK(sent.contains(
         "href=\"/work?package=00000000-0000-7000-8000-000000000001&amp;lesson=501\">Submit homework</a>"));
-    CHECK(sent.contains("<p>Use &lt;b&gt;for&lt;/b&gt;.</p>"));
+    CHECK(sent.contains(">Use &lt;b&gt;for&lt;/b&gt;.</p>"));
     CHECK(sent.contains(
         "href=\"/work?package=00000000-0000-7000-8000-000000000001&amp;reply_to=t\">Reply</a>"));
     CHECK_FALSE(sent.contains("Of another student"));

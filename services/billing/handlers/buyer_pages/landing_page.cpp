@@ -2,8 +2,8 @@
 
 #include "domain/faq_parser.hpp"
 
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_part.hpp"
-#include "coursegate/site/plain_text.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/request_reader.hpp"
 
@@ -88,8 +88,7 @@ nlohmann::json landing_page_json(
     for (const auto& q : parse_faq(s.texts.questions))
         out["questions"].push_back({{"asked", q.question}, {"answer", markdown_to_html(q.answer, 3)}});
     for (const auto& e : s.faq)
-        out["questions"].push_back({{"asked", e.question},
-            {"answer", "<p class=\"typed\">" + site::plain_text_to_html(e.answer) + "</p>"}});
+        out["questions"].push_back({{"asked", e.question}, {"answer", markdown_to_html(e.answer, 3)}});
     out["course_id"] = s.course_id;
     out["has_questions"] = out.contains("questions");
     for (const auto& a : s.allowances) {

@@ -6,6 +6,7 @@
 #include "storage/submissions.hpp"
 #include "storage/task_lesson_and_reply_links.hpp"
 
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -147,7 +148,7 @@ nlohmann::json selected_package_json(
 {
     auto out = owned_package_json(tr, h);
     const auto& p = h.what;
-    out["lines"] = text_lines_json(p.about);
+    out["about_html"] = site::markdown_to_html(p.about, 3);
     auto details = p.features;
     details.insert(details.end(), p.ranges.begin(), p.ranges.end());
     out["details"] = details;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <sstream>
 
 namespace coursegate::fulfilment {
 namespace {
@@ -48,8 +49,10 @@ std::string format_quota(const site::page_translator& tr, const quota& q)
 nlohmann::json text_lines_json(std::string_view text)
 {
     auto out = nlohmann::json::array();
-    for (const auto& line : non_empty_lines(text))
-        out.push_back({{"line", line}, {"link", input::is_safe_link(line) ? line : std::string()}});
+    std::istringstream lines{std::string(text)};
+    for (std::string line; std::getline(lines, line);) // code keeps its indentation
+        if (!line.empty())
+            out.push_back({{"line", line}, {"link", input::is_safe_link(line) ? line : std::string()}});
     return out;
 }
 

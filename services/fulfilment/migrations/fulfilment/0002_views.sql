@@ -16,8 +16,8 @@ create view v_personal_data as
 -- Published for web-gateway: the homework shown on a lesson page. The paths are those of domain/url_paths.hpp.
 create view v_lesson_tasks as
     select t.user_id, p.course_id, o.lesson_id, t.number, t.state, coalesce(t.ended_at, t.created_at) as changed_at,
-        left(coalesce(case when o.reply_to is not null then nullif(t.words, '') end,
-            nullif(t.address, ''), f.name, nullif(t.words, ''), p.title), 120) as sent,
+        coalesce(case when o.reply_to is not null then nullif(t.words, '') end,
+            nullif(t.address, ''), f.name, nullif(t.words, ''), p.title) as sent,
         case when t.state = 'done' then coalesce(l.said, '') else '' end as answer,
         '/work?task=' || t.task_id as path, '/work?package=' || t.package_id || '&reply_to=' || t.task_id as reply_path
     from tasks t join task_topics o using (task_id) join packages p using (package_id) left join files f using (task_id)

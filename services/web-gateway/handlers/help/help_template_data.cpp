@@ -5,8 +5,8 @@
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/json_of.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/plain_text.hpp"
-#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,7 +20,7 @@ nlohmann::json faq_data(db::transaction& tx, const std::vector<question_course>&
     nlohmann::json out;
     for (const auto& e : load_public_faq(tx, ids, limit))
         out["faq"].push_back(
-            {{"question", e.question}, {"answer", plain_text_to_html(e.answer)}, {"about", e.course}});
+            {{"question", e.question}, {"answer", site::markdown_to_html(e.answer, 3)}, {"about", e.course}});
     const bool has_faq = out.contains("faq");
     out["has_faq"] = has_faq;
     return out;
@@ -53,14 +53,7 @@ nlohmann::json conversation_data(const page_translator& tr, const question_threa
 
 std::string excerpt_of(const std::string& text, std::size_t limit)
 {
-    auto line = input::clean_text(text);
-    if (utf8_length(line) <= limit)
-        return line;
-    std::size_t end = 0;
-    for (std::size_t characters = 0; characters + 1 < limit; ++characters)
-        while ((line[++end] & 0xC0) == 0x80) {
-        }
-    return line.substr(0, end) + "…";
+    return input::shorten(input::clean_text(text), limit);
 }
 
 } // namespace coursegate::web_gateway

@@ -13,6 +13,7 @@
 #include "storage/people/student_search_and_timeline.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -75,10 +76,10 @@ std::string initials_of(const std::string& name)
         if (at > 0 && name[at - 1] != ' ')
             continue;
         ++letters;
-        do
-            out += name[at++];
-        while (at < name.size() && (static_cast<unsigned char>(name[at]) & 0xC0) == 0x80);
-        --at;
+        std::string_view initial; // an emoji may have several code points
+        for (std::size_t length = 1; initial.empty(); ++length)
+            initial = input::grapheme_prefix(std::string_view(name).substr(at), length);
+        out += initial;
     }
     return out;
 }

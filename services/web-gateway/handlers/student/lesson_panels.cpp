@@ -5,6 +5,7 @@
 
 #include "coursegate/courses/dashboard_view.hpp"
 #include "coursegate/input/safe_link.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -86,7 +87,7 @@ nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& 
         const bool is_of_package = std::ranges::any_of(h.packages, [&](const lesson_homework::package& p) {
             return !p.is_used_today && t.reply_path.starts_with(p.path);
         });
-        out["tasks"].push_back({{"number", t.number}, {"sent", t.sent}, {"path", t.path},
+        out["tasks"].push_back({{"number", t.number}, {"sent", input::shorten(t.sent, 120)}, {"path", t.path},
             {"look", t.state == "done" ? "open" : "moving"},
             {"state_word", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.changed_at)},
             {"has_answer", !t.answer.empty()}, {"lines", feedback_lines_json(t.answer)},

@@ -1,9 +1,27 @@
-// Progressive enhancements: a file size check and native sharing. Pages work without this script, too.
+// Progressive enhancements: visible errors, a file size check and native sharing. Pages work without this script, too.
+
+// A request has 15 s to arrive, which is too little for a large photo on a mobile network. If this fails or comes too
+// late, the server scales the original.
+async function shrinkImage(field) {
+  const [file] = field.files;
+  if (!(file?.size > 3_000_000 && field.accept.split(',').includes(file.type))) return;
+  const image = await createImageBitmap(file);
+  const scale = Math.min(1, 1600 / Math.max(image.width, image.height));
+  const canvas = new OffscreenCanvas(Math.round(image.width * scale), Math.round(image.height * scale));
+  const context = Object.assign(canvas.getContext('2d'), { imageSmoothingQuality: 'high' });
+  if (context.getImageData(0, 0, 2, 2).data.some(Boolean)) return; // privacy modes return noise for any canvas
+  context.drawImage(image, 0, 0, canvas.width, canvas.height);
+  const small = await canvas.convertToBlob({ type: file.type, quality: 0.95 });
+  const chosen = new DataTransfer();
+  chosen.items.add(new File([small], file.name, { type: small.type }));
+  if (field.files[0] === file && small.size < file.size) field.files = chosen.files;
+}
 
 // <input type="file" data-most-bytes data-too-large>: a file that is too large is rejected beside its field, before it
 // is sent.
-document.addEventListener('change', ({ target: field }) => {
+document.addEventListener('change', async ({ target: field }) => {
   if (!field.dataset?.mostBytes) return;
+  if (field.accept.startsWith('image/')) await shrinkImage(field).catch(() => {});
   const isTooLarge = [...field.files].some((file) => file.size > Number(field.dataset.mostBytes));
   const id = `${field.id}-wrong`;
   const others = (field.getAttribute('aria-describedby') ?? '').split(' ').filter((one) => one && one !== id);
@@ -24,3 +42,13 @@ document.addEventListener('click', (event) => {
   event.preventDefault();
   navigator.share({ text: link.dataset.share }).catch(() => {}); // the reader has closed the list
 });
+
+// A browser refuses to send a form with an invalid field, and says nothing if that field is hidden or collapsed.
+function reveal(field) {
+  for (let part = field; part && part !== field.form; part = part.parentElement) {
+    if (part.matches('details')) part.open = true;
+    if (getComputedStyle(part).display === 'none') part.style.setProperty('display', 'grid', 'important');
+  }
+}
+document.addEventListener('invalid', ({ target }) => reveal(target), true);
+document.querySelectorAll('form [aria-invalid=true]').forEach(reveal);
