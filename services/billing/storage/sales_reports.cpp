@@ -14,7 +14,9 @@ namespace {
 
 constexpr db::statement select_entries{"billing.entries", R"(
     select l.entry_id, l.booking, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
-      l.order_id, o.number, o.title, o.email, l.at, o.quantity, o.came_by, o.is_test
+      l.order_id, o.number, o.title, o.email, l.at, o.came_by, o.is_test,
+      case when l.booking not like 'refund/%' or abs(l.amount) = o.total then o.quantity
+        else (select r.pieces from billing.refunds r where r.refund_id = split_part(l.booking, '/', 2)::uuid) end as quantity
     from billing.ledger l join billing.orders o using (order_id)
     where l.seller_id = $1 and l.at >= $2 and l.at < $3 and ($4 = '' or l.account = $4)
       and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)

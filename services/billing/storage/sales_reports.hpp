@@ -38,9 +38,9 @@ struct ledger_entry_view
     std::string title;
     std::string email;
     base::time_point at{};
-    int quantity = 1; // of the order, as the next
-    std::string came_by{};
-    bool is_test = false; // the order
+    std::optional<int> quantity{}; // items bought or refunded; none for a partial refund of an amount
+    std::string came_by{};         // of the order
+    bool is_test = false;          // the order
 };
 // The newest first; `below`: only entries with a smaller entry_id.
 std::vector<ledger_entry_view> list_ledger_entries(

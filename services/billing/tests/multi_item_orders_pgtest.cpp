@@ -7,6 +7,7 @@
 #include "storage/products.hpp"
 #include "storage/refunds.hpp"
 #include "storage/returned_item_refunds.hpp"
+#include "storage/sales_reports.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -108,6 +109,14 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces
     CHECK(s.query_value("select string_agg(amount::text, ' ' order by decided_at) from billing.refunds") ==
           "99166 33 99150 99151");
     CHECK(s.sales_summary(three) == "refunded 3 297500 under_way");
+    const auto entries = s.transact([&](db::transaction& tx) {
+        return list_ledger_entries(
+            tx, {.seller_id = three.seller_id, .account = "sales", .order_id = three.order_id}, {}, 10);
+    });
+    std::string quantities; // the newest first
+    for (const auto& entry : entries)
+        quantities += entry.quantity ? std::to_string(*entry.quantity) : "-";
+    CHECK(quantities == "11-13");
     CHECK(s.query_value(seats_left) == "5");
     CHECK_THROWS_WITH(s.transact([&](db::transaction& tx) {
         refund_items(tx, tests::staff_actor(), three.order_id, 1, "");

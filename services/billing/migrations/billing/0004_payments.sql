@@ -102,7 +102,7 @@ create table refunds (
     is_told_of boolean not null default false,
     decided_at timestamptz not null default now(),
     returned_at timestamptz,
-    pieces int not null default 1 -- the quantity on the refund's fiscal receipt
+    pieces int -- how many items it refunds; null: it refunds an amount
 );
 create index refunds_by_payment on refunds (payment_id);
 create index refunds_to_look_at on refunds (look_at) where look_at is not null;
@@ -231,8 +231,8 @@ create function order_balance(of_order uuid) returns table (at_hand bigint) lang
 create view stale_code_holds as
     select o.order_id, o.code_id, o.user_id, o.created_at, tried.unpaid_orders
     from orders o, lateral (
-        select count(*) as unpaid_orders, min(e.created_at) as since from orders e
-        where e.user_id = o.user_id and e.code_id = o.code_id and e.paid_at is null) tried
+        select count(*) as unpaid_orders, min(e.created_at) as since from orders_of_person(o.user_id) e
+        where e.code_id = o.code_id and e.paid_at is null) tried
     where o.holds_use and o.state = 'open' and tried.since < now() - interval '10 minutes'
         and not exists (select from ledger l where l.order_id = o.order_id);
 
