@@ -53,6 +53,23 @@ async function offline(context) {
   await assert.rejects(again.goto(`${site}/tickets`), /net::/);
 }
 
+async function offlineCopyEndsWithSession(page) {
+  const isStored = () => page.evaluate(async () => Boolean(await caches.match('/tickets', { ignoreVary: true })));
+  await page.goto(`${site}/tickets`);
+  await page.locator('[data-offline]').waitFor();
+  await page.evaluate(async () => (await caches.open('private:/tickets'))
+    .put('/tickets', new Response('old', { headers: { Date: new Date(Date.now() - 31 * 86_400_000).toUTCString() } })));
+  await page.evaluate(async () => (await fetch('/tickets')).text());
+  assert.equal(await isStored(), false, 'a copy that is older than any idle session');
+
+  await page.reload();
+  await page.locator('[data-offline]').waitFor();
+  await page.context().clearCookies();
+  await page.goto(`${site}/login`);
+  await page.evaluate(async () => { await import(document.querySelector('script[src*=clear_private_caches]').src); });
+  assert.equal(await isStored(), false, 'a copy whose session has expired');
+}
+
 await inBrowser('wallet', async ({ signedIn, inMiniApp, checkPage }) => {
   const phone = await signedIn('phone', links[0], { colorScheme: 'dark' });
   await onSite(phone, checkPage);
@@ -64,6 +81,7 @@ await inBrowser('wallet', async ({ signedIn, inMiniApp, checkPage }) => {
   await desk.getByRole('button', { name: 'Получить адрес' }).click();
   assert.match(await desk.getByRole('link', { name: 'Открыть в приложении' }).getAttribute('href'), /^webcal:\/\/.*\/events\.ics$/);
   await checkPage(desk, 'calendar');
+  await offlineCopyEndsWithSession(desk);
 
   const app = await inMiniApp(bot, telegram);
   await app.getByRole('link', { name: 'Билеты', exact: true }).click();

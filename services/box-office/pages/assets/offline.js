@@ -4,6 +4,7 @@
 //
 // `data-offline` lists the scopes, and the optional `data-keep` lists further URLs that the page loads. The element is
 // shown once the page, its scripts, stylesheets and images are stored. The Mini App stores nothing.
+// `data-private` marks a page that needs a session: its copy expires, and the sign-in page deletes it.
 const splitList = text => (text ?? '').split(' ').filter(Boolean);
 
 async function activateWorker(script, scope) {
@@ -17,7 +18,7 @@ async function activateWorker(script, scope) {
 
 // Each page has a cache of its own. The page is stored after its files, so a stored page never lacks one.
 async function cachePage(mark) {
-  const cache = await caches.open(`offline:${location.pathname}`);
+  const cache = await caches.open(`${'private' in mark.dataset ? 'private' : 'offline'}:${location.pathname}`);
   const used = [...document.querySelectorAll('script[src], img[src], link[rel=stylesheet], link[rel=icon]')];
   const files = new Set([...used.map(one => one.src ?? one.href), ...splitList(mark.dataset.keep)]
     .map(address => new URL(address, location).href).filter(address => address.startsWith(`${location.origin}/`)));
