@@ -6,7 +6,6 @@
 #include "storage/shows/sales_and_setup_status.hpp"
 #include "storage/tickets/tickets.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -77,10 +76,11 @@ ticket_type parse_ticket_type(site::body_reader& body)
 }
 
 // `poster` is still the file as it was sent.
-show_input parse_show_input(const http::request& request)
+show_input parse_show_input(const http::request& request, site::image_body sent)
 {
-    site::body_reader body(request);
+    auto& body = sent.fields;
     show_input out;
+    out.poster = std::move(sent.file);
     auto& s = out.details;
     s.show_id = site::path_uuid(request, "show_id");
     s.course_id = body.integer("course_id");
@@ -101,12 +101,6 @@ show_input parse_show_input(const http::request& request)
     out.version = body.optional_integer("version", 0, 1'000'000'000);
     for (auto& one : body.objects("kinds", max_ticket_types))
         out.kinds.push_back(parse_ticket_type(one));
-    if (const auto poster = body.nullable_text("poster")) {
-        const auto file = base::from_base64(poster->value_or(""));
-        if (!file.has_value())
-            throw site::invalid("poster", "The poster must be a Base64-encoded JPEG or PNG.");
-        out.poster = *file;
-    }
     body.reject_unread_fields();
     return out;
 }
@@ -122,7 +116,7 @@ async::task<http::response> list_shows_route(const context& ctx, http::request& 
         for (const auto& s :
             list_course_shows(tx, site::rights_of(who).viewable_courses(), limit + 1, skipped))
             if (std::ssize(out["shows"]) < limit)
-                out["shows"].push_back(staff_show_json(tx, s));
+                out["shows"].push_back(staff_show_json(tx, redact_for_staff(s, who)));
             else
                 out["next_cursor"] = std::to_string(skipped + limit);
         return out;
@@ -140,10 +134,11 @@ async::task<http::response> get_show_route(const context& ctx, http::request& re
 
 async::task<http::response> put_show_route(const context& ctx, http::request& request, const visitor& who)
 {
-    auto desired = parse_show_input(request);
+    auto desired =
+        parse_show_input(request, co_await site::read_image_body(who.user_id, request, poster_field.name));
     site::require_can_edit(site::rights_of(who), desired.details.course_id, "course_id");
     if (desired.poster && !desired.poster->empty())
-        desired.poster = co_await reencode_poster(*desired.poster);
+        desired.poster = co_await site::reencode_image(who.user_id, poster_field, std::move(*desired.poster));
     const auto by = who.as_actor(request);
     auto save = [&](db::transaction& tx) {
         return site::json_response(200, staff_show_json(tx, save_show(tx, who, by, desired)));

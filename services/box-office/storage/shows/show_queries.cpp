@@ -24,12 +24,19 @@ std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id)
     return db::read_first<show>(tx.exec(select_show_by_id, show_id));
 }
 
+show redact_for_staff(show s, const site::visitor& who)
+{
+    if (!site::rights_of(who).can_edit(s.course_id))
+        s.join_url.clear();
+    return s;
+}
+
 show load_viewable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
 {
     auto found = find_show(tx, show_id);
     if (!found || !site::rights_of(who).can_view(found->course_id))
         throw site::not_found("Event not found.");
-    return std::move(*found);
+    return redact_for_staff(std::move(*found), who);
 }
 
 show lock_editable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
