@@ -126,19 +126,24 @@ class SiteCrawler:
             return response.status, response.headers, response.read().decode() if is_page else ""
 
 
+def mini_app_token(visitor, telegram_id):
+    """Launches the Mini App as Telegram would, and returns the session's token."""
+    user = json.dumps({"id": telegram_id, "first_name": "Anna"})
+    fields = {"auth_date": int(time.time()), "signature": "c2ln", "user": user}
+    key = hmac.digest(b"WebAppData", BOT_TOKEN.encode(), hashlib.sha256)
+    signed = "\n".join(f"{name}={value}" for name, value in sorted(fields.items()))
+    fields["hash"] = hmac.digest(key, signed.encode(), hashlib.sha256).hex()
+    session = json.loads(visitor.get("/app/session", {"init_data": urllib.parse.urlencode(fields)}))
+    return session["token"]
+
+
 class MiniAppCrawler(SiteCrawler):
     """Signs in and maps the site's links to the Mini App's parts, as app.js does. `visitor` is not signed in."""
 
     def __init__(self, visitor, telegram_id, routes):
         super().__init__(visitor)
         self._routes = routes
-        user = json.dumps({"id": telegram_id, "first_name": "Anna"})
-        fields = {"auth_date": int(time.time()), "signature": "c2ln", "user": user}
-        key = hmac.digest(b"WebAppData", BOT_TOKEN.encode(), hashlib.sha256)
-        signed = "\n".join(f"{name}={value}" for name, value in sorted(fields.items()))
-        fields["hash"] = hmac.digest(key, signed.encode(), hashlib.sha256).hex()
-        session = json.loads(visitor.get("/app/session", {"init_data": urllib.parse.urlencode(fields)}))
-        self._headers["Authorization"] = f"Bearer {session['token']}"
+        self._headers["Authorization"] = f"Bearer {mini_app_token(visitor, telegram_id)}"
 
     def _local(self, link):
         url = super()._local(link)

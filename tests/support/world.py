@@ -170,6 +170,10 @@ def call(base, method, path, body=None, token=None, timeout=30, once=None):
         return response.status, text
 
 
+def cookie_of(visitor):
+    return "; ".join(f"{cookie.name}={cookie.value}" for cookie in visitor.cookies)
+
+
 class World:
     running = []  # conftest.py sets `failed` in these when a test fails
 
@@ -580,13 +584,26 @@ class World:
     def grants(self, state="confirmed"):
         return self.sql("select count(*) from access.v_grants where state = %s", state)[0][0]
 
+    def grant_progress(self):
+        """Counts for each stage from a pass to its grant, which show where grants are stuck."""
+        stages = {
+            "passes": "select count(*) from learning.lesson_progress where passed",
+            "queued students": "select lane, count(*) from access.dirty group by 1",
+            "due calls": "select lane, count(*) from access.buyers where due_at <= now() group by 1",
+            "grants": "select lane, state, count(*) from access.grants group by 1, 2",
+        }
+        return {stage: self.sql(query) for stage, query in stages.items()}
+
     def assert_settled(self, expected, subscriptions, limit=120, pairs=None, canary=None):
         """Every passed lesson has exactly one confirmed grant per subscription, the provider exactly one buyer per
         (student, video), one grant_issued per grant, no dead letters, nothing left in an outbox. `pairs`, where
         given, are the (Stepik user, lesson) that were passed, and nothing else may be unlocked. `canary`: an
         email whose videos come and go.
         """
-        eventually(limit, f"{expected} confirmed grants", lambda: self.grants() == expected or None)
+        try:
+            eventually(limit, f"{expected} confirmed grants", lambda: self.grants() == expected or None)
+        except Failed as failure:
+            raise Failed(f"{failure}; {self.grant_progress()}") from None
         # rows that a killed relay had claimed are free again after 30 s
         eventually(60, "empty outboxes", lambda: self.outboxes_empty())
         eventually(

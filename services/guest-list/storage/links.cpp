@@ -42,16 +42,18 @@ constexpr db::statement select_link_guests{"guests.guests_of_link", R"(
     from guests.link_guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
     where g.link_id = $1 order by g.came_at desc, g.guest_id)"};
 
+// A mailbox gets one use, so one person cannot use a link up.
 constexpr db::statement consume_use{"guests.consume_use", R"(
     with taken as (update guests.links l set used = used + 1 where link_id = $1 and guests.state_of(l) = 'open'
-        and not exists (select from guests.link_guests g where g.link_id = $1 and g.user_id = $2) returning link_id)
+        and not exists (select from guests.link_guests g where g.link_id = $1
+          and g.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2) || $2::uuid)) returning link_id)
     insert into guests.link_guests (guest_id, link_id, user_id) select $3, link_id, $2 from taken
     returning guest_id)"};
 
 constexpr db::statement update_returned{"guests.return_by_link", R"(
     update guests.link_guests g set state = 'in' from guests.links l
     where g.link_id = $1 and g.user_id = $2 and g.state = 'declined'
-      and l.link_id = $1 and guests.state_of(l) in ('open', 'used_up')
+      and l.link_id = $1 and guests.state_of(l) in ('open', 'used_up') and not guests.was_removed($1, $2)
     returning g.guest_id)"};
 
 constexpr db::statement update_removed{"guests.remove_link_guest", R"(
@@ -74,11 +76,18 @@ constexpr db::statement transfer_link_guests{"guests.transfer_link_guests", R"(
     update guests.link_guests g set user_id = $2 from guests.links l
     where g.user_id = $1 and l.link_id = g.link_id returning l.course_id)"};
 
-constexpr db::statement transfer_links{
-    "guests.transfer_links", "update guests.links set made_by = $2 where made_by = $1"};
+// A revoked link must not open again when its creator's account is merged or erased.
+constexpr db::statement transfer_links{"guests.transfer_links", R"(
+    update guests.links l set made_by = $2,
+      closed_at = coalesce(closed_at, case when guests.is_revoked_with_creator(l) then now() end)
+    where made_by = $1)"};
 
 constexpr db::statement delete_link_guests{
-    "guests.delete_link_guests", "delete from guests.link_guests where user_id = $1"};
+    "guests.delete_link_guests", "delete from guests.link_guests where user_id = $1 and state <> 'removed'"};
+
+constexpr db::statement delete_retained_removals{"guests.delete_retained_removals", R"(
+    delete from guests.link_guests
+    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
 
 std::string link_audit_target(const guest_link& l)
 {
@@ -207,6 +216,11 @@ void erase_user_from_links(db::transaction& tx, const base::uuid& user_id)
 {
     tx.exec(delete_link_guests, user_id);
     tx.exec(transfer_links, user_id, std::optional<base::uuid>());
+}
+
+void purge_retained_removals(db::transaction& tx)
+{
+    tx.exec(delete_retained_removals);
 }
 
 } // namespace coursegate::guest_list

@@ -33,6 +33,10 @@ public:
         clara.time_zone = "UTC";
         clara.roles = {"author"};
         clara.authors_of = {5};
+        sql("insert into accounts.users (id, email) values ('" + base::to_string(clara.user_id) +
+            "', 'clara@example.net');"
+            "insert into accounts.user_roles (user_id, role, course_id) values ('" +
+            base::to_string(clara.user_id) + "', 'author', 5)");
         testkit::run(loop, [this]() -> async::task<void> {
             co_await pool.start();
             co_await server.start();
@@ -60,12 +64,6 @@ public:
         const auto id = add_user(email);
         sql("update accounts.users set stepik_user_id = 900 where id = '" + id +
             "';"
-            "insert into accounts.users (id, email) values ('" +
-            base::to_string(clara.user_id) +
-            "', 'clara@example.net');"
-            "insert into accounts.user_roles (user_id, role, course_id) values ('" +
-            base::to_string(clara.user_id) +
-            "', 'author', 5);"
             "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
             " values (5, 900, now(), now(), true, gen_random_uuid())");
         return id;
@@ -345,6 +343,9 @@ TEST_CASE("a link admits guests up to its usage limit, and the author sees who j
     CHECK(o.query_value(entitled) == "0"); // viewing consumes no use
     CHECK(o.try_accept(anna, path));
     CHECK(o.try_accept(anna, path)); // pressed twice
+    const auto alias = o.new_visitor("anna+2@example.org");
+    CHECK_FALSE(o.try_accept(alias, path));
+    CHECK(o.page_contains(alias, path, "has already been used"));
     CHECK(o.try_accept(boris, path));
     CHECK_FALSE(o.try_accept(vera, path));
     CHECK(o.page_contains(vera, path, "has already been used"));

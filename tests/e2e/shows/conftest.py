@@ -9,7 +9,7 @@ from support.world import World
 @pytest.fixture(scope="package")
 def school():
     with World("e2e_shows") as world:
-        school = School(world, daemons=("box-office", "billing", "telegram-bot"))
+        school = School(world, daemons=("box-office", "billing", "telegram-bot", "guest-list"))
         seller(school)  # opens the shop
         yield school
         world.assert_no_crashes()

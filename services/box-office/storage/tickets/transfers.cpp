@@ -12,15 +12,15 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement update_transfer_link{
-    "tickets.set_offer", "update tickets.tickets set offer_hash = $2 where ticket_id = $1"};
+constexpr db::statement update_transfer_link{"tickets.set_offer",
+    "update tickets.tickets set offer_hash = $2, offered_at = now() where ticket_id = $1"};
 
 constexpr db::statement lock_offered_ticket{
     "tickets.lock_offer", "select from tickets.tickets where offer_hash = $1 for update"};
 
 constexpr db::statement select_offered_ticket{"tickets.find_offer", R"(
     select f.* from tickets.tickets t join tickets.ticket_facts f using (ticket_id)
-    where t.offer_hash = $1 and f.may_hand_over)"};
+    where t.offer_hash = $1 and f.is_offered)"};
 
 constexpr db::statement update_holder{"tickets.update_holder", R"(
     update tickets.tickets set holder_id = $2, holder_name = '', issue = issue + 1, offer_hash = null,

@@ -20,8 +20,8 @@ constexpr db::statement select_awaited_tickets{"tickets.awaited_tickets", R"(
 
 constexpr db::statement select_name_of_school{"tickets.name_of_school", "select name from catalog.v_school"};
 
-constexpr db::statement select_calendar_link{
-    "tickets.calendar_link", "select from tickets.calendar_links where user_id = $1"};
+constexpr db::statement select_calendar_link{"tickets.calendar_link",
+    "select from tickets.calendar_links where user_id = $1 and not tickets.is_link_revoked(user_id, created_at)"};
 
 constexpr db::statement upsert_calendar_link{"tickets.upsert_calendar_link", R"(
     insert into tickets.calendar_links (user_id, token_hash) values ($1, $2)
@@ -35,7 +35,7 @@ constexpr db::statement select_author_issued_session{"tickets.select_author_issu
 
 constexpr db::statement select_calendar_owner{"tickets.calendar_owner", R"(
     select l.user_id, s.locale, s.time_zone from tickets.calendar_links l join accounts.v_students s using (user_id)
-    where l.token_hash = $1)"};
+    where l.token_hash = $1 and not tickets.is_link_revoked(l.user_id, l.created_at))"};
 
 // A cancelled show stays after its refund, so that a calendar shows the cancellation and not just a gap.
 constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(

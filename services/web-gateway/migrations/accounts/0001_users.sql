@@ -5,6 +5,21 @@ create extension if not exists pg_trgm with schema public;
 select set_config('search_path', 'accounts, public, ' || quote_ident(n.nspname), true)
   from pg_extension e join pg_namespace n on n.oid = e.extnamespace where e.extname = 'pg_trgm';
 
+-- The same as input::normalize_mailbox() in C++.
+create function normalize_mailbox(email text) returns text language plpgsql immutable strict as $$
+declare
+    name text := regexp_replace(split_part(lower(email), '@', 1), '(.)\+.*', '\1');
+    domain text := split_part(lower(email), '@', 2);
+begin
+    return case when strpos(email, '@') = 0 then lower(email)
+        when domain in ('gmail.com', 'googlemail.com') then replace(name, '.', '') || '@gmail.com'
+        when domain in ('yandex.ru', 'ya.ru', 'yandex.com', 'yandex.by', 'yandex.kz', 'yandex.ua')
+            then replace(name, '-', '.') || '@yandex.ru'
+        when domain in ('proton.me', 'protonmail.com', 'protonmail.ch', 'pm.me') then translate(name, '.-_', '') || '@proton.me'
+        when domain in ('me.com', 'mac.com') then name || '@icloud.com'
+        else name || '@' || domain end;
+end $$;
+
 create table users (
     id uuid primary key,
     email text not null,
@@ -49,6 +64,12 @@ create table users (
     waiting_stepik_id bigint, -- entered by an author; takes effect once the author's course lists it
     offers_consent text, -- the consent text that the user accepted; null: no consent
     offers_decided_at timestamptz, -- when consent was last given or withdrawn
+    -- What limits per person count. An unverified address that staff entered counts as no mailbox: else an author could
+    -- use up its owner's limits, or learn from them what the owner has done.
+    mailbox_id uuid not null generated always as (case when email like '%.invalid'
+        or created_by like 'user/%' and email_proved_at is null and lower(google_email) <> lower(email) then id
+        else md5(normalize_mailbox(email))::uuid end) stored,
+    links_revoked_at timestamptz, -- see v_link_revocations
     constraint users_role_known check (role in ('student', 'author', 'operator')),
     constraint users_locale_known check (locale in ('ru', 'uk', 'en')),
     constraint users_code_whole check ((boom_code_box is null) = (boom_code_hmac is null)),
@@ -73,6 +94,7 @@ create index users_by_email on users (lower(email));
 -- Of two requests of one author at the same moment only one makes an account.
 create unique index users_noted_email_key on users (lower(email), created_by)
     where created_by like 'user/%' and email_proved_at is null and email_closed_at is null;
+create index users_by_mailbox on users (mailbox_id);
 create index users_by_phone on users (phone) where phone is not null;
 create index users_by_waiting_stepik_id on users (waiting_stepik_id) where waiting_stepik_id is not null;
 create index users_by_joined_to on users (joined_to) where joined_to is not null;
@@ -117,6 +139,9 @@ create view v_stepik_notes as
     select id as user_id, stepik_user_id, stepik_courses as courses
     from users where stepik_courses is not null and stepik_user_id is not null and deleted_at is null;
 
+-- Published for limits per person. A mailbox ID is a hash of an address, so erase its copies with the account.
+create view v_mailboxes as select id as user_id, mailbox_id from users;
+
 create view v_left_chats as select telegram_id, left_at from left_chats;
 
 -- Lets other slices follow a merge of accounts even if its event is late or lost.
@@ -141,3 +166,8 @@ create view v_telegram_names as
 -- For certificates. v_users has the names too, but beside columns that rewards should not read.
 create view v_names as
     select id as user_id, first_name, last_name from users where deleted_at is null;
+
+-- Published: a secret link that this person got before `revoked_at` no longer works, because an intruder may have it.
+-- Slices read this whenever a link is used, so there is no message that could be late or lost.
+create view v_link_revocations as
+    select id as user_id, links_revoked_at as revoked_at from users where links_revoked_at is not null;

@@ -6,6 +6,7 @@
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/security_alerts.hpp"
+#include "storage/accounts/sessions.hpp"
 #include "storage/accounts/telegram_links.hpp"
 #include "storage/accounts/unclaimed_accounts.hpp"
 #include "storage/accounts/users.hpp"
@@ -168,6 +169,8 @@ void revoke_third_party_access(db::transaction& tx, const actor& by, const base:
     const auto sessions =
         tx.exec(end_sessions, user_id, proof.session_id, ends_all, is_first && !proof.is_by_own_link)
             .affected_rows();
+    if (ends_all || sessions > 0)
+        revoke_secret_links(tx, user_id);
     if ((is_first && before.is_by_staff) || !ended.empty() || sessions > 0)
         write_audit(tx, by, "identity.claim", audit_user_name(user_id), nullptr,
             {{"way", proof.method}, {"ended", ended}, {"sessions_ended", sessions}});
@@ -206,8 +209,10 @@ void apply_ownership_proof(
         proof.is_repeated || (proof.method == email_method && names_email && before->email_proved_at);
     if (!is_repeated)
         revoke_access_code(tx, user_id);
-    if (is_repeated || before->has_role)
-        tx.exec(end_sessions, user_id, proof.session_id, false, false);
+    if (is_repeated || before->has_role) {
+        if (tx.exec(end_sessions, user_id, proof.session_id, false, false).affected_rows() > 0)
+            revoke_secret_links(tx, user_id);
+    }
     else
         revoke_third_party_access(tx, by, user_id, *before, proof, names_email || proof.changes_email);
     tx.exec(own_session, proof.session_id);

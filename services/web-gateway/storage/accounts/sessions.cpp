@@ -87,6 +87,11 @@ constexpr db::statement delete_by_method{"accounts.delete_by_method",
 constexpr db::statement delete_sign_in_links{
     "accounts.delete_sign_in_links", "delete from accounts.sign_in_links where user_id = $1"};
 
+constexpr db::statement update_links_revoked{"accounts.revoke_secret_links", R"(
+    with calendar as (delete from accounts.calendar_links where user_id = $1),
+      invitations as (delete from accounts.team_invitations where invited_by = $1 and not is_confirmed)
+    update accounts.users set links_revoked_at = clock_timestamp() where id = $1)"};
+
 constexpr db::statement purge_expired{"accounts.purge_sessions",
     "delete from accounts.sessions where session_id in"
     " (select session_id from accounts.sessions where expires_at < now() limit $1)"};
@@ -182,10 +187,16 @@ bool end_session(
     return true;
 }
 
+void revoke_secret_links(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(update_links_revoked, user_id);
+}
+
 int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     // Somebody who is being signed out may have made the links. Delete the links first, so that a session
     // that a link starts at this moment is ended, too.
+    revoke_secret_links(tx, user_id);
     tx.exec(delete_sign_in_links, user_id);
     delete_telegram_links(tx, user_id);
     delete_password_links(tx, user_id);

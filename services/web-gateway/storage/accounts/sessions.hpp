@@ -89,7 +89,9 @@ std::vector<listed_session> list_sessions(
 // False when the user has no such session: it is over already, or somebody else's.
 bool end_session(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id);
-// Also deletes the links that would still sign in or link a Telegram account.
+// Ends the links that the person has made in any daemon; see "Secret links" in docs/reference/security.md.
+void revoke_secret_links(db::transaction& tx, const base::uuid& user_id);
+// Also revokes the secret links, and those that would still sign in or link a Telegram account.
 int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 // For an external account that was unlinked: ends the sessions begun with it, except `keeps`, and returns how
