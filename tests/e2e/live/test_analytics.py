@@ -21,6 +21,7 @@ from support.box_office import (
 from support.check_in import add_entrance, check_in_report
 from support.rejected_requests import expect_rejection
 from support.stage import add_live_show, request_token, go_live, token_of
+from support.viewers import Viewer
 from support.world import BOT_TOKEN, COURSE, call, eventually
 
 CONCERT_TICKET_TYPES = [
@@ -174,6 +175,15 @@ def let_scheduled_end_pass(world, show):
         "update tickets.shows set starts_at = now() - interval '30 minutes', ends_at = now() - interval '1 minute' where show_id = %s",
         show["show_id"],
     )
+
+
+def test_two_devices_use_two_tickets(school, show):
+    anna = add_person(school)
+    tickets = buy(school, anna, show, quantity=3)
+    go_live(school, show)
+    for token in [token_of(device, show) for device in (anna, school.world.visitor(anna.email))]:
+        Viewer(school.media.edge_url, show, token).status()
+    assert re.findall(r"/tickets/([\w-]+)/give-back", anna.get("/tickets")) == tickets[2:]
 
 
 def test_watching_uses_one_ticket_and_goes_on_past_the_scheduled_end(school, show, people):

@@ -21,6 +21,7 @@ create table tickets (
     return_percent smallint not null default 100 check (return_percent between 0 and 100), -- of the price
     return_asked_by text, -- as in the audit log; null: billing has begun it
     offer_hash bytea unique, -- SHA-256 of the secret in the transfer link
+    offered_at timestamptz,
     request text not null default '' check (request in ('', 'asked', 'declined')), -- refund request
     asked_at timestamptz,
     held_since timestamptz not null default now(),
@@ -80,21 +81,33 @@ language sql stable security definer set search_path = tickets, pg_temp as $$
         and (t.ended_at is null or t.ended_at + days * interval '24 hours' > now()))
 $$;
 
--- Watching uses up one ticket. The holder of several can still transfer the others.
+-- Watching uses up as many tickets as played at once: those held longest, and for a recording those that include it.
 create function watched_at(t tickets) returns timestamptz
 language sql stable security definer set search_path = tickets, pg_temp as $$
-    select w.since from tickets.v_watchers w
-    where w.show_id = t.show_id and w.user_id = t.holder_id and t.ticket_id = (
-        select o.ticket_id from tickets o join kinds k using (kind_id)
+    with watched as materialized (
+        select greatest(w.since, s.postponed_at) as since, w.tickets, w.is_recording
+        from tickets.v_watchers w join shows s using (show_id)
+        where w.show_id = t.show_id and w.user_id = t.holder_id and w.until >= s.postponed_at)
+    select min(w.since) from watched w where t.ticket_id in (
+        select o.ticket_id from tickets o join kinds k using (kind_id) join shows s on s.show_id = o.show_id
         where o.holder_id = t.holder_id and o.show_id = t.show_id and o.state = 'valid' and k.admits_to <> 'door'
-        order by o.held_since, o.number limit 1)
+        order by coalesce(k.recording_days, s.recording_days) = 0 and exists (select from watched where is_recording),
+            o.held_since, o.number
+        limit w.tickets)
+$$;
+
+-- Whether the person has signed out everywhere since getting a secret link.
+create function is_link_revoked(person uuid, got_at timestamptz) returns boolean
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select exists (select from accounts.v_link_revocations where user_id = person and revoked_at > got_at)
 $$;
 
 create view ticket_facts as
     select t.ticket_id, t.number, t.show_id, s.number as show_number, s.title as show_title, s.course_id, s.starts_at,
         s.ends_at, t.kind_id, k.number as kind_number, k.title as kind_title, t.order_id, t.nth, t.buyer_id, t.holder_id,
         t.holder_name, t.issue, t.state, t.created_at, c.scanned_at, s.state = 'cancelled' as is_cancelled,
-        t.offer_hash is not null and m.may_hand_over as is_offered, t.request, m.may_hand_over,
+        t.offer_hash is not null and m.may_hand_over and not is_link_revoked(t.holder_id, t.offered_at) as is_offered,
+        t.request, m.may_hand_over,
         u.is_unused and t.request = '' and (s.starts_at > now() or s.state = 'cancelled') as may_give_back,
         not s.is_online and k.admits_to <> 'stream' as has_door, v.recording_days, c.watched_at,
         v.recording_days is not null and t.state = 'valid' and s.state = 'announced'
@@ -154,8 +167,8 @@ begin
         return query update tickets.tickets set state = 'returned', returned_at = now(), returned_by = 'billing'
             where ticket_id in (select ticket_id from tickets.ticket_facts
                 where order_id = the_order and kind_id = b.kind_id and state = 'valid'
-                order by scanned_at is null, holder_id is not distinct from buyer_id, request = 'asked', not is_offered,
-                    holder_name = '', nth
+                order by scanned_at is null, watched_at is null, holder_id is not distinct from buyer_id,
+                    request = 'asked', not is_offered, holder_name = '', nth
                 offset b.quantity - b.returned)
             returning ticket_id, 'returned';
     end loop;
@@ -175,13 +188,6 @@ create view v_returned_goods as
             'box-office') as asked_by,
         array_agg(return_percent::integer order by returned_at, nth) as percents
     from tickets where returned_by <> 'order' group by order_id, kind_id;
-
--- Billing's refund button covers a whole order, so it is hidden if the buyer may not return one of the tickets.
-create view v_used_goods as
-    select distinct t.order_id, t.kind_id as item_id from tickets t join shows s using (show_id)
-    where t.state = 'valid' and (t.holder_id is distinct from t.buyer_id or s.starts_at <= now() and s.state <> 'cancelled'
-        or exists (select from scans c where c.ticket_id = t.ticket_id and c.is_let_in)
-        or s.is_live and watched_at(t) is not null);
 
 -- Refund requests that wait for the seller. A ticket that is scanned meanwhile was used after all.
 create view ticket_requests as

@@ -7,6 +7,7 @@ create table replays (
     since timestamptz not null default now(),
     counted_at timestamptz not null default now(),
     seconds double precision not null default 0,
+    tickets integer not null default 1, -- the highest tickets_in_use()
     primary key (show_id, user_id)
 ) with (fillfactor = 80);
 create index replays_by_user on replays (user_id);
@@ -23,18 +24,18 @@ create index ratings_by_user on ratings (user_id);
 
 -- For each request from an edge about the recording. A player loads a segment for each one that it has played, so the
 -- time between its requests is the time played. A longer gap was a pause, and counts as one segment.
-create function record_replay_watch_time(show uuid, person uuid) returns void language sql as $$
-    insert into stage.replays as r (show_id, user_id) values (show, person) on conflict (show_id, user_id) do update
-    set seconds = r.seconds + least(extract(epoch from now() - r.counted_at), 12), counted_at = now()
-    where r.counted_at < now()
+create function record_replay_watch_time(v viewings) returns void language sql as $$
+    insert into stage.replays as r (show_id, user_id, tickets) values (v.show_id, v.user_id, stage.tickets_in_use(v))
+    on conflict (show_id, user_id) do update
+    set seconds = r.seconds + least(greatest(extract(epoch from now() - r.counted_at), 0), 12),
+        counted_at = greatest(r.counted_at, now()), tickets = greatest(r.tickets, excluded.tickets)
 $$;
 
 -- These two extend the views of box-office with the same names.
 create view v_watchers as
-    select show_id, user_id, min(since) as since
-    from (select show_id, user_id, minute as since from viewed_minutes
-        union all select show_id, user_id, since from replays) w
-    group by show_id, user_id;
+    select show_id, user_id, min(minute) as since, max(minute) as until, tickets, false as is_recording
+    from viewed_minutes group by show_id, user_id, tickets
+    union all select show_id, user_id, since, counted_at, tickets, true from replays;
 
 create view v_streams as
     select show_id, began_at, ended_at,

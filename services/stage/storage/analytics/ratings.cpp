@@ -29,9 +29,10 @@ constexpr db::statement move_ratings_and_replays{"ratings.join", R"(
         select show_id, $2, stars, words, rated_at from rated
         on conflict (show_id, user_id) do update set stars = excluded.stars, words = excluded.words, rated_at = excluded.rated_at
         where excluded.rated_at > r.rated_at)
-    insert into stage.replays as r (show_id, user_id, since, counted_at, seconds)
-    select show_id, $2, since, counted_at, seconds from played
-    on conflict (show_id, user_id) do update set since = least(r.since, excluded.since), seconds = r.seconds + excluded.seconds)"};
+    insert into stage.replays as r (show_id, user_id, since, counted_at, seconds, tickets)
+    select show_id, $2, since, counted_at, seconds, tickets from played
+    on conflict (show_id, user_id) do update set since = least(r.since, excluded.since), seconds = r.seconds + excluded.seconds,
+        tickets = r.tickets + excluded.tickets)"};
 
 constexpr db::statement delete_ratings_and_replays{"ratings.delete_ratings_and_replays",
     "with r as (delete from stage.ratings where user_id = $1) delete from stage.replays where user_id = $1"};
