@@ -1,6 +1,6 @@
 #!/usr/bin/python3
-"""Denial-of-service attacks that once stopped the site. Each runs on one connection, takes a Target and sends one
-request per step.
+"""Denial-of-service attacks on every daemon and on the media ports. Each runs on one connection, takes a Target and
+sends one request per step.
 
     attacks.py NAME CONNECTIONS SECONDS <target.json     that many at once, each as fast as it is answered; prints how
                                                          often each status came, as JSON
@@ -21,6 +21,8 @@ import time
 import uuid
 from dataclasses import dataclass
 
+from support.media_attacks import MEDIA_ATTACKS
+
 
 @dataclass
 class Target:
@@ -29,10 +31,22 @@ class Target:
     port: int
     student_cookie: str
     student_key: str  # scope "me"
-    author_key: str  # scopes "people", "read" and "courses", of an author of another course
-    file_keys: list  # scope "tasks", twelve of the same author
-    package: str  # takes files; the student has bought it, and it is the author's
-    task: str  # of that package, with a file of 5 MB
+    author_key: str
+    # For SITE_ATTACKS. The author has another course.
+    file_keys: list = None  # scope "tasks", twelve of the same author
+    package: str = None  # takes files; the student has bought it, and it is the author's
+    task: str = None  # of that package, with a file of 5 MB
+    # For SCHOOL_ATTACKS. The student is in the author's course, and has a ticket for a live show with a venue.
+    student_email: str = None
+    course: int = None
+    lesson: int = None  # has a video
+    show: str = None
+    ticket_code: str = None
+    scanner_path: str = None
+    invitation_path: str = None
+    rtmp_port: int = None
+    edge_port: int = None
+    media_paths: list = None  # with the student's playback token
 
 
 answered = collections.Counter()  # by status; 0: cut
@@ -306,23 +320,84 @@ def unresponsive_daemon(target):
     return lambda: line.ask("GET", "/v1/webhooks", Authorization=f"Bearer {target.author_key}")
 
 
-# These target fulfilment, so other users' /work page is measured too.
-FULFILMENT_ATTACKS = (
-    large_bodies,
-    large_uploads,
-    unfinished_bodies,
-    unfinished_uploads,
-    uploads_and_cancels,
-    unread_files,
-    repeated_downloads,
-)
-ALL = {
-    a.__name__: a
-    for a in (
-        *FULFILMENT_ATTACKS,
-        shop,
-        status,
-        forged_webhooks,
+def repeated_call(target, key, method, path, body=None):
+    """A step that sends this request, with an API key unless `key` is None."""
+    line = Connection(target)
+    headers = {"Content_Type": "application/json"} | ({"Authorization": f"Bearer {key}"} if key else {})
+    return lambda: line.ask(method, path, None if body is None else json.dumps(body), **headers)
+
+
+def progress_checks(target):
+    """A student keeps asking for a check at Stepik, whose rate limit everybody shares."""
+    return repeated_call(target, target.student_key, "POST", "/v1/me/checks", {"course": target.course})
+
+
+def grants_and_revokes(target):
+    """An author unlocks and locks one lesson, which costs calls to Boomstream."""
+    body = {"user": target.student_email, "course": target.course, "lesson": target.lesson, "reason": "A test"}
+    grant, revoke = (repeated_call(target, target.author_key, "POST", p, body) for p in ("/v1/grants", "/v1/revokes"))
+    return lambda: (grant(), revoke())[1]
+
+
+def broadcast_previews(target):
+    """Each counts the audience and renders a long text."""
+    body = {"course_id": target.course, "audience": "everybody", "subject": "News", "text": "**a** b " * 200}
+    return repeated_call(target, target.author_key, "POST", "/v1/broadcast-previews", body)
+
+
+def ticket_pdfs(target):
+    """An anonymous client has a signature verified, and a QR code and a PDF drawn."""
+    return repeated_call(target, None, "GET", f"/T/{target.ticket_code}/ticket.pdf")
+
+
+def scan_batches(target):
+    """The holder of a scanner link, which has no rate limit, sends the largest batch of signed codes."""
+    scan = {"code": target.ticket_code, "is_let_in": False, "scanned_at": "2025-01-01T00:00:00Z"}
+    scans = [{**scan, "scan_id": str(uuid.uuid4())} for _ in range(200)]
+    return repeated_call(target, None, "POST", f"{target.scanner_path}/scans", {"scans": scans})
+
+
+def playback_tokens(target):
+    """A viewer asks for token after token."""
+    return repeated_call(target, target.student_key, "POST", f"/v1/me/streams/{target.show}/token", {"take_over": True})
+
+
+def chat_flood(target):
+    """A viewer ignores the pace of the chat."""
+    return repeated_call(target, target.student_key, "POST", f"/v1/me/streams/{target.show}/messages", {"text": "Hi"})
+
+
+def forged_certificates(target):
+    """A student has a credential of 60 KB checked, whose parts are deeply nested JSON."""
+    student, part = Buyer(target), "W1tb" * 5000
+    body = f"csrf={student.csrf}&jws={part}.{part}.{part}"
+    return lambda: student.line.ask("POST", "/certificates/check", body, Cookie=student.cookie, Content_Type=FORM)
+
+
+def invitation_pages(target):
+    """An anonymous client reloads an invitation."""
+    return repeated_call(target, None, "GET", target.invitation_path)
+
+
+def post_subjects(target):
+    """An author reloads the list for which publisher reads the views of several daemons."""
+    return repeated_call(target, target.author_key, "GET", "/v1/post-subjects")
+
+
+# By the daemon that they aim at. These need a large database, and no third party.
+SITE_ATTACKS = {
+    "fulfilment": (
+        large_bodies,
+        large_uploads,
+        unfinished_bodies,
+        unfinished_uploads,
+        uploads_and_cancels,
+        unread_files,
+        repeated_downloads,
+    ),
+    "billing": (shop, forged_webhooks),
+    "monitor": (status,),
+    "web-gateway": (
         wrong_keys,
         key_over_its_limit,
         many_fields,
@@ -333,9 +408,23 @@ ALL = {
         phone_enumeration,
         wrong_passwords,
         searches_without_match,
-        unresponsive_daemon,
-    )
+    ),
+    "webhook-sender": (unresponsive_daemon,),
 }
+# These need the sandbox and a live stream (attacked_school.py).
+SCHOOL_ATTACKS = {
+    "stepik-sync": (progress_checks,),
+    "boomstream-grant": (grants_and_revokes,),
+    "telegram-bot": (broadcast_previews,),
+    "box-office": (ticket_pdfs, scan_batches),
+    "stage": (playback_tokens, chat_flood),
+    "rewards": (forged_certificates,),
+    "guest-list": (invitation_pages,),
+    "publisher": (post_subjects,),
+    "media": MEDIA_ATTACKS,
+}
+ALL = {attack.__name__: attack for some in (SITE_ATTACKS | SCHOOL_ATTACKS).values() for attack in some}
+AIMS_AT = {attack.__name__: aim for aim, some in (SITE_ATTACKS | SCHOOL_ATTACKS).items() for attack in some}
 
 
 def run(name, target, connections, seconds):
@@ -346,7 +435,9 @@ def run(name, target, connections, seconds):
         try:
             step = ALL[name](target)
             while time.monotonic() < until:
-                step()
+                outcome = step()
+                if AIMS_AT[name] == "media":  # the others count in Connection
+                    answered[outcome] += 1
         except OSError:
             pass  # rejected for good
 
