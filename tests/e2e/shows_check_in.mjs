@@ -77,16 +77,28 @@ async function worksOffline(front, yard) {
   assertVerdict(await yard.nthVerdict(0), 'in', /Борис/);
 }
 
-async function checkPostponedEventReset() {
+async function checkStoreAcrossDays() {
   const source = readFileSync(new URL('../../services/box-office/pages/assets/scanner_store.js', import.meta.url), 'base64');
   const { ScanStore } = await import(`data:text/javascript;base64,${source}`);
   const ledger = Object.assign(new ScanStore(), { scans: [1, 2].map((number) => ({ number, is_let_in: true, at: number * 86_400_000 })) });
   ledger.list = { opens_at: 2 * 86_400 };
   ledger.index();
   assert.deepEqual([...ledger.entries.keys()], [2]);
+
+  // Midnight passes without a network. Ticket 2 came in here, and ticket 3 at another entrance.
+  ledger.list = { opens_at: 2 * 86_400, day_starts: [3 * 86_400], entries: [[3, 2 * 86_400, 0]], doors: ['Двор'] };
+  const admitted = () => [2, 3].filter((number) => ledger.firstEntryToday(number));
+  ledger.now = () => 3 * 86_400_000 - 1;
+  ledger.index();
+  assert.deepEqual(admitted(), [2, 3]);
+  ledger.now = () => 3 * 86_400_000;
+  assert.deepEqual(admitted(), []);
+  await ledger.add({ number: 3 }, true);
+  ledger.index();
+  assert.deepEqual(admitted(), [3]);
 }
 
-await checkPostponedEventReset();
+await checkStoreAcrossDays();
 useCamera(film);
 await inBrowser('door', async ({ signedIn, checkPage }) => {
   const author = await signedIn('desk', link);

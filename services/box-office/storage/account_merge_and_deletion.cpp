@@ -11,7 +11,7 @@ void merge_accounts(db::transaction& tx, const base::uuid& from, const base::uui
 {
     reassign_user_tickets(tx, from, to);
     merge_reminders(tx, from, to);
-    reassign_link_viewer(tx, from, to);
+    anonymize_link_viewer(tx, from);
 }
 
 void delete_account_data(db::transaction& tx, const base::uuid& user_id)
@@ -19,7 +19,7 @@ void delete_account_data(db::transaction& tx, const base::uuid& user_id)
     anonymize_user_tickets(tx, user_id);
     delete_wallet_data(tx, user_id);
     delete_user_reminders(tx, user_id);
-    reassign_link_viewer(tx, user_id, std::nullopt);
+    anonymize_link_viewer(tx, user_id);
 }
 
 } // namespace coursegate::box_office

@@ -136,4 +136,111 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
         });
 }
 
+TEST_CASE("a ticket admits once on each of the venue's days", "[door]")
+{
+    school s;
+    s.add_show();
+    s.sql("insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)"
+          " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.kinds;"
+          "insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)"
+          " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
+    // In Sydney, midnight in UTC is late in the morning, and 6 April 2025 had 25 hours.
+    const auto local = [](const std::string& time) { return "'2025-04-" + time + " Australia/Sydney'"; };
+    const auto lasts = [&](const std::string& from, const std::string& until) {
+        return "update tickets.shows set time_zone = 'Australia/Sydney', starts_at = " + local(from) +
+               ", ends_at = " + local(until) + ";";
+    };
+    const auto scan = [&](const std::string& time) {
+        return "select objection from tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
+               local(time) + ")";
+    };
+    const auto workshop = lasts("05 09:00", "07 18:00");
+    testkit::check_sql_cases(s, "box-office", "select nth from tickets.entries order by scanned_at",
+        {
+            {"the next morning", workshop + scan("05 17:00"), scan("06 08:30"), "()", "(1) (1)"},
+            {"across midnight in UTC", workshop + scan("05 09:00"), scan("05 14:00"), "(double)", "(1) (2)"},
+            {"both ends of a long day", workshop + scan("06 00:10"), scan("06 23:50"), "(double)", "(1) (2)"},
+            {"yesterday's offline scan", workshop + scan("06 09:00"), scan("05 09:00"), "()", "(1) (1)"},
+            {"the night after the end", workshop + scan("07 09:00"), scan("08 00:00"), "(double)", "(1) (2)"},
+            {"a party", lasts("04 22:00", "05 06:00") + scan("04 23:00"), scan("05 01:00"), "(double)",
+                "(1) (2)"},
+            {"an evening and a morning", lasts("04 18:00", "05 12:00") + scan("04 18:00"), scan("05 09:00"),
+                "()", "(1) (1)"},
+        });
+    testkit::check_sql_cases(s, "box-office", "select count(*) from tickets.entries where nth = 1",
+        {{"the bound on scans is per day",
+            lasts("01 09:00", "14 18:00") +
+                "select tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
+                local("01 09:00") + "::timestamptz + n * interval '1 day') from generate_series(0, 12) n",
+            scan("14 09:00"), "()", "(14)"}});
+}
+
+TEST_CASE("what was used to watch cannot be returned", "[tickets]")
+{
+    school s;
+    s.add_show("is_live = true");
+    s.stub_billing_view("v_bought_goods");
+    s.sql(
+        "insert into stage.streams (show_id) select show_id from tickets.shows;"
+        "insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)"
+        " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), n, md5('anna')::uuid, md5('anna')::uuid"
+        " from tickets.kinds, generate_series(1, 3) n");
+    const auto watched = [](int tickets, const std::string& when = "now() - interval '1 hour'") {
+        return "insert into stage.viewed_minutes (show_id, user_id, minute, seconds, tickets) select show_id, md5('anna')::uuid, " +
+               when + ", 60, " + std::to_string(tickets) + " from tickets.shows;";
+    };
+    const auto moved = [](const std::string& by) {
+        return "update tickets.shows set starts_at = starts_at + '" + by + "', ends_at = ends_at + '" + by +
+               "';";
+    };
+    const std::string replayed_with_second =
+        "insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount, recording_days)"
+        " select md5('live')::uuid, show_id, 5, 2, 'Live only', 'RUB', 100, 0 from tickets.shows;"
+        "update tickets.tickets set kind_id = md5('live')::uuid where nth = 1;"
+        "insert into stage.replays (show_id, user_id) select show_id, md5('anna')::uuid from tickets.shows";
+    const std::string season =
+        "insert into tickets.kinds (kind_id, course_id, number, title, currency, amount, season, season_of)"
+        " values (md5('season')::uuid, 5, 1, 'Year', 'RUB', 100, 'year', 'course');"
+        "insert into billing.test_v_bought_goods (order_id, item_id, user_id, since, until)"
+        " values (gen_random_uuid(), md5('season')::uuid, md5('anna')::uuid, now(), now() + interval '1 year');";
+    const std::string no_tickets = "delete from tickets.tickets;";
+    const std::string used_orders = "select count(*) from tickets.v_used_goods";
+    testkit::check_sql_cases(s, "billing", "select count(*) from billing.v_bought_goods",
+        {{"billing sees it", season + no_tickets + watched(1), "select count(*) from billing.v_used_goods",
+            "(1)", "(1)"}});
+    testkit::check_sql_cases(s, "box-office",
+        "select nth from tickets.ticket_facts where may_give_back or may_hand_over order by 1",
+        {
+            {"nothing", "", used_orders, "(0)", "(1) (2) (3)"},
+            {"one device", watched(1), used_orders, "(1)", "(2) (3)"},
+            {"two devices, then one", watched(2) + watched(1, "now()"), used_orders, "(2)", "(3)"},
+            {"three devices", watched(3), used_orders, "(3)", ""},
+            {"a recording", replayed_with_second, used_orders, "(1)", "(1) (3)"},
+            {"a delay", watched(2) + moved("1 hour"), used_orders, "(2)", "(3)"},
+            {"a postponement", watched(2) + moved("1 day"), used_orders, "(0)", "(1) (2) (3)"},
+            {"watching after it", watched(2) + moved("1 day") + watched(1, "now()"), used_orders, "(1)",
+                "(2) (3)"},
+            {"an unused season pass", season + no_tickets, used_orders, "(0)", ""},
+            {"a season pass", season + no_tickets + watched(1), used_orders, "(1)", ""},
+            {"a ticket beside a season pass", season + watched(1), used_orders, "(1)", "(2) (3)"},
+        });
+}
+
+TEST_CASE("staff who cannot edit a show do not get its join link", "[tickets]")
+{
+    school s;
+    const auto id =
+        base::to_string(s.add_show("is_online = true, join_url = 'https://example.org/room42'").show_id);
+    for (const std::string role : {"admin", "support", "ops"}) {
+        auto who = s.add_person();
+        who.roles = {role};
+        for (const auto& path :
+            {std::string("/v1/shows"), "/v1/shows/" + id, "/admin/events/" + id + "/edit"})
+        {
+            INFO(role << " " << path);
+            CHECK((s.gateway.get(who, path).text.find("room42") != std::string::npos) == (role == "admin"));
+        }
+    }
+}
+
 } // namespace coursegate::box_office::tests

@@ -221,6 +221,22 @@ def test_scanned_ticket_is_valid_again_when_the_show_is_postponed(school):
     assert upload_scans(world, link, scan(code)) == ["in"]
 
 
+def test_ticket_admits_on_each_day_of_a_show(school):
+    world, show = school.world, add_show(school, hours=2)
+    link, (code, absent_today) = add_entrance(world, show, "Вход"), buy_ticket_codes(school, show, 2)
+    zone = f"Etc/GMT{datetime.datetime.now(datetime.timezone.utc).hour - 12:+d}"  # it is noon there
+    update_show(school, show, starts_at=in_hours(-25), ends_at=in_hours(2), time_zone=zone)
+    assert upload_scans(world, link, scan(code, at=in_hours(-24)), scan(absent_today, at=in_hours(-24))) == ["in"] * 2
+    assert upload_scans(world, link, scan(code), scan(code)) == ["in", "double"]
+    listed = call(world.gateway_url, "GET", f"{link}/list")[1]
+    ((number, entered_at, _),), (midnight,) = listed["entries"], listed["day_starts"]
+    assert number == ticket_number(code) and 12 <= (entered_at - midnight) / 3600 < 14
+    assert "Прошли 1 из 2" in seller(school).get(link)
+    report = check_in_report(world, show)
+    (double,) = report["doubles"]
+    assert report["came_in"] == 2 and double["first_at"] > in_hours(-1), report
+
+
 def test_names_need_the_right_to_see_students(school, show, link, earlier_check_ins):
     world, member, tab = school.world, add_person(school), f"/admin{show['path']}/doors"
     world.sql(
@@ -238,8 +254,8 @@ def test_names_need_the_right_to_see_students(school, show, link, earlier_check_
     assert upload_scans(world, own, scan("x")) == 404
 
 
-def test_link_hides_names_once_its_reader_has_left_the_team(school, show):
-    """Two members leave the team. The first has never seen the link."""
+def test_link_hides_names_once_its_reader_may_not_see_them(school, show):
+    """Two members lose the permission. The first has never seen the link."""
     (code,) = buy_ticket_codes(school, show, 1, "Борис", "Орлов")
     world, tab = school.world, f"/admin{show['path']}/doors"
     link, other, reader = add_entrance(world, show, "Служебный вход"), add_person(school), add_person(school)
@@ -252,7 +268,7 @@ def test_link_hides_names_once_its_reader_has_left_the_team(school, show):
     assert link in reader.get(tab)
 
     def names_without(member):
-        world.sql("delete from accounts.team_members where user_id = %s returning 1", member.id)
+        world.sql("update accounts.team_members set rights = '{sales}' where user_id = %s returning 1", member.id)
         listed = call(world.gateway_url, "GET", f"{link}/list")[1]["tickets"]
         answered = call(world.gateway_url, "POST", f"{link}/scans", {"scans": [scan(code, is_let_in=False)]})[1][
             "scans"

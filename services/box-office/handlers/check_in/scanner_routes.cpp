@@ -72,8 +72,8 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
             if (v.first_at)
                 data["first"] = tr.format_time(*v.first_at) + " · " + v.first_door.value_or("");
         }
-        const auto report = load_check_in_report(tx, at.show_id, false);
-        data.update({{"in", report.came_in}, {"all", report.tickets}});
+        const auto today = count_todays_check_ins(tx, at.show_id);
+        data.update({{"in", today.came_in}, {"all", today.tickets}});
         return data;
     };
     const auto data = co_await ctx.db.transact(body);

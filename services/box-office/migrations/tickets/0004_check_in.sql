@@ -1,38 +1,46 @@
 -- Check-in: when an entrance is open, who came in first, and who has attended.
 
--- The people to whom the link of an entrance with names was shown. A person who leaves the team must not keep reading
--- holders' names through an entrance's link.
+-- The people to whom the link of an entrance was shown. The link must not give them more than their accounts do.
 create table door_readers (
     door_id uuid not null references doors on delete cascade,
     user_id uuid not null,
+    seen_at timestamptz not null default now(),
     primary key (door_id, user_id)
 );
 
--- True if each of these people has the `students` permission now.
-create function link_viewers_may_see_names(of_door uuid, of_course bigint) returns boolean language sql stable as $$
+-- True if each of these people has the permission now, and has not signed out everywhere since.
+create function link_viewers_have(permission text, of_door uuid, of_course bigint) returns boolean language sql stable as $$
     select not exists (
-        select from tickets.door_readers r where r.door_id = of_door and not exists (
+        select from tickets.door_readers r where r.door_id = of_door and (tickets.is_link_revoked(r.user_id, r.seen_at) or not exists (
             select from accounts.v_roles where user_id = r.user_id
-                and (role in ('admin', 'ops', 'support') or role = 'author' and course_id = of_course)
+                and (role = 'admin' or role in ('ops', 'support') and permission = 'students'
+                    or role = 'author' and course_id = of_course)
             union all select from accounts.v_team_members
-            where user_id = r.user_id and course_id = of_course and rights @> '{students}'))
+            where user_id = r.user_id and course_id = of_course and permission = any (rights))))
 $$;
 
 -- An entrance that is `over` still takes the queues of devices that were offline, for a week.
 create view door_facts as
     select d.door_id, d.show_id, d.title, d.secret_hash,
-        d.shows_names and link_viewers_may_see_names(d.door_id, s.course_id) as shows_names, d.created_at, w.opens_at, w.closes_at,
+        d.shows_names and link_viewers_have('students', d.door_id, s.course_id) as shows_names,
+        s.day_starts, d.created_at, w.opens_at, w.closes_at,
         case when d.ended_at is not null or s.state = 'cancelled' or now() > w.closes_at + interval '7 days' then 'ended'
+            when not link_viewers_have('sales', d.door_id, s.course_id) then 'ended'
             when now() < w.opens_at then 'early' when now() > w.closes_at then 'over' else 'open' end as state
     from doors d
     join shows s using (show_id)
-    cross join lateral (select s.starts_at - interval '24 hours' as opens_at, s.ends_at + interval '6 hours' as closes_at) w;
+    cross join lateral (select greatest(s.starts_at - interval '24 hours', s.postponed_at) as opens_at,
+        s.ends_at + interval '6 hours' as closes_at) w;
 
--- Each time that an entrance admitted a ticket. `nth` 1 is the ticket's first entry; the others are duplicates.
+-- Each time that an entrance admitted a ticket. `nth` 1 is the ticket's first entry of the day; the others are duplicates.
 create view entries as
     select d.show_id, c.ticket_id, c.scan_id, c.door_id, d.title as door, c.scanned_at, c.objection,
-        row_number() over (partition by d.show_id, c.ticket_id order by c.scanned_at, c.received_at, c.scan_id) as nth
-    from scans c join doors d using (door_id) where c.is_let_in;
+        width_bucket(c.scanned_at, s.day_starts) = width_bucket(now(), s.day_starts) as is_today,
+        row_number() over same_day as nth,
+        first_value(c.scanned_at) over same_day as first_at, first_value(d.title) over same_day as first_door
+    from scans c join doors d using (door_id) join shows s using (show_id) where c.is_let_in
+    window same_day as (partition by d.show_id, c.ticket_id, width_bucket(c.scanned_at, s.day_starts)
+        order by c.scanned_at, c.received_at, c.scan_id);
 
 -- Stores a scan of a verified code once, and returns any reason to reject it. No row: the entrance's show has no such
 -- ticket, or the scan was made after the entrance had closed. `said` is whether the device admitted the person; null
@@ -42,18 +50,21 @@ create function record_scan(at_door uuid, id uuid, ticket_number bigint, code_is
 returns table (objection text, first_at timestamptz, first_door text)
 language plpgsql set search_path = tickets as $$
 declare
-    d door_facts;
+    d record;
     t tickets;
     lets_in boolean;
+    scan_day integer;
 begin
-    select * into d from door_facts where door_id = at_door;
+    select show_id, opens_at, closes_at, day_starts into d from door_facts where door_id = at_door;
     select * into t from tickets where number = ticket_number and show_id = d.show_id;
     made_at := greatest(least(made_at, now()), d.opens_at);
     if t.ticket_id is null or made_at > d.closes_at then
         return;
     end if;
+    scan_day := width_bucket(made_at, d.day_starts);
     select c.scanned_at, o.title into first_at, first_door from scans c join doors o using (door_id)
-    where c.ticket_id = t.ticket_id and c.is_let_in and c.scan_id <> id order by c.scanned_at limit 1;
+    where c.ticket_id = t.ticket_id and c.is_let_in and c.scan_id <> id and width_bucket(c.scanned_at, d.day_starts) = scan_day
+    order by c.scanned_at limit 1;
 
     update scans c set is_let_in = c.is_let_in and (said is not false or c.objection is null)
     where c.scan_id = id and c.door_id = at_door and c.ticket_id = t.ticket_id returning c.objection into objection;
@@ -61,10 +72,11 @@ begin
         objection := case when t.state <> 'valid' then 'returned' when code_issue <> t.issue then 'replaced'
             when first_at is not null then 'double' end;
         lets_in := coalesce(said, objection is null);
-        -- The bound: an entrance stores ten entries and ten rejections of a ticket.
+        -- The bound: an entrance stores ten entries and ten rejections of a ticket a day.
         insert into scans (scan_id, door_id, ticket_id, is_let_in, objection, scanned_at)
         select id, at_door, t.ticket_id, lets_in, objection, made_at
-        where (select count(*) from scans c where c.ticket_id = t.ticket_id and c.door_id = at_door and c.is_let_in = lets_in) < 10
+        where (select count(*) from scans c where c.ticket_id = t.ticket_id and c.door_id = at_door and c.is_let_in = lets_in
+            and width_bucket(c.scanned_at, d.day_starts) = scan_day) < 10
         on conflict do nothing;
     end if;
     return next;

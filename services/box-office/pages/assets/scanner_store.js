@@ -53,15 +53,26 @@ export class ScanStore {
     return this.inStore('readwrite', store => scans.forEach(scan => store.put(scan, scan.scan_id)));
   }
 
-  // `entries` has each ticket's first entry at any entrance.
+  // `entries` has each ticket's first entry of today at any entrance.
   index() {
     const { tickets = [], entries = [], doors, door: entrance, opens_at: opensAt = 0 } = this.list ?? {};
     this.scans = this.scans.filter(scan => scan.at >= (opensAt - MAX_CLOCK_SKEW) * 1000); // the show may have been postponed
     this.tickets = new Map(tickets.map(([number, issue, name]) => [number, { issue, name }]));
-    this.entries = new Map(entries.map(([number, seconds, nth]) => [number, { at: seconds * 1000, door: doors[nth] }]));
-    for (const { number, at, is_let_in: isAdmitted, first } of this.scans)
+    this.entries = new Map(entries.filter(([, seconds]) => this.isToday(seconds * 1000))
+      .map(([number, seconds, nth]) => [number, { at: seconds * 1000, door: doors[nth] }]));
+    for (const { number, at, is_let_in: isAdmitted, first } of this.scans.filter(scan => this.isToday(scan.at)))
       if ((isAdmitted || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, door: entrance });
   }
+
+  // Midnight may have passed since index().
+  firstEntryToday(number) {
+    const entry = this.entries.get(number);
+    return entry && this.isToday(entry.at) ? entry : undefined;
+  }
+
+  // The list says when the show's days begin, so neither a network nor the device's time zone is needed.
+  dayOf(at) { return (this.list?.day_starts ?? []).filter(start => start * 1000 <= at).length; }
+  isToday(at) { return this.dayOf(at) === this.dayOf(this.now()); }
 
   // By the server's clock, in ms.
   now() { return Date.now() + (this.list?.clockDifference ?? 0); }

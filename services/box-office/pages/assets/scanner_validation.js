@@ -39,7 +39,7 @@ export async function validateTicket(text, scanStore, isSigned) {
   if (scanStore.list.stream_kinds?.includes(read.kind)) return { verdict: 'stream_only', kind: kinds[read.kind] };
   const known = scanStore.tickets.get(read.number);
   const isNewer = !known || (known.issue > 0 && read.issue > known.issue); // sold or transferred since the last list
-  const first = scanStore.entries.get(read.number);
+  const first = scanStore.firstEntryToday(read.number);
   let verdict = isNewer ? 'new' : 'in';
   if (known?.issue === 0) verdict = 'returned';
   else if (known && read.issue < known.issue) verdict = 'replaced';

@@ -30,13 +30,13 @@ constexpr db::statement update_entrance_ended{"doors.end", R"(
     update tickets.doors set ended_at = now() where door_id = $1 and ended_at is null returning title)"};
 
 constexpr db::statement insert_link_viewer{"doors.insert_link_viewer", R"(
-    insert into tickets.door_readers (door_id, user_id)
-    select door_id, $2 from tickets.doors where door_id = $1 and shows_names on conflict do nothing)"};
+    insert into tickets.door_readers (door_id, user_id) values ($1, $2) on conflict do nothing)"};
 
-constexpr db::statement move_link_viewer_rows{"doors.move_reader", R"(
-    with gone as (delete from tickets.door_readers where user_id = $1 returning door_id)
-    insert into tickets.door_readers (door_id, user_id)
-    select door_id, coalesce($2, gen_random_uuid()) from gone on conflict do nothing)"};
+constexpr db::statement anonymize_link_viewer_rows{"doors.anonymize_reader",
+    "update tickets.door_readers set user_id = gen_random_uuid() where user_id = $1"};
+
+constexpr db::statement count_entries_of_today{"doors.count_today",
+    "select count(*) as came_in from tickets.entries where show_id = $1 and nth = 1 and is_today"};
 
 constexpr db::statement count_expected_tickets{"doors.count_tickets", R"(
     select count(*) as tickets from tickets.tickets t join tickets.kinds k using (kind_id)
@@ -47,7 +47,8 @@ constexpr db::statement count_by_entrance{"doors.count_by_entrance", R"(
     select d.door_id, d.title, coalesce(e.came_in, 0) as came_in,
       (select count(*) from tickets.scans c where c.door_id = d.door_id and not c.is_let_in) as turned_away
     from tickets.doors d
-    left join (select door_id, count(*) as came_in from tickets.entries where show_id = $1 and nth = 1 group by 1) e using (door_id)
+    left join (select door_id, count(*) as came_in from (select distinct on (ticket_id) door_id from tickets.entries
+      where show_id = $1 and nth = 1 order by ticket_id, scanned_at) earliest group by 1) e using (door_id)
     where d.show_id = $1 order by d.created_at, d.door_id)"};
 
 constexpr db::statement count_by_quarter_hour{"doors.count_by_time", R"(
@@ -55,16 +56,14 @@ constexpr db::statement count_by_quarter_hour{"doors.count_by_time", R"(
     from tickets.entries where show_id = $1 and nth = 1 group by 1 order by 1)"};
 
 constexpr db::statement select_invalid_entries{"doors.wrong_entries", R"(
-    select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.door, f.scanned_at as first_at, f.door as first_door,
+    select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.door, f.first_at, f.first_door,
       case when $2 then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end as name
     from tickets.entries e
     join tickets.tickets t using (ticket_id)
     join tickets.kinds k using (kind_id)
     join lateral (values ('double', e.nth > 1), ('returned', t.state = 'returned'), ('replaced', e.objection = 'replaced'))
       w (why, holds) on w.holds
-    left join lateral (select c.scanned_at, d.title as door from tickets.scans c join tickets.doors d using (door_id)
-      where w.why = 'double' and c.ticket_id = t.ticket_id and c.is_let_in
-      order by c.scanned_at, c.received_at, c.scan_id limit 1) f on true
+    left join lateral (select e.first_at, e.first_door) f on w.why = 'double'
     left join accounts.v_names n on n.user_id = t.holder_id
     where e.show_id = $1 order by e.scanned_at, e.scan_id)"};
 
@@ -116,9 +115,15 @@ void record_link_viewer(db::transaction& tx, const base::uuid& entrance_id, cons
         tx.exec(insert_link_viewer, entrance_id, user_id);
 }
 
-void reassign_link_viewer(db::transaction& tx, const base::uuid& from, const std::optional<base::uuid>& to)
+void anonymize_link_viewer(db::transaction& tx, const base::uuid& user_id)
 {
-    tx.exec(move_link_viewer_rows, from, to);
+    tx.exec(anonymize_link_viewer_rows, user_id);
+}
+
+check_in_count count_todays_check_ins(db::transaction& tx, const base::uuid& show_id)
+{
+    return {db::get<std::int64_t>(tx.exec(count_expected_tickets, show_id)[0], "tickets"),
+        db::get<std::int64_t>(tx.exec(count_entries_of_today, show_id)[0], "came_in")};
 }
 
 check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show_id, bool with_names)

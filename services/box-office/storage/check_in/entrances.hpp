@@ -32,11 +32,18 @@ entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site
 void revoke_scanner_link(
     db::transaction& tx, const site::actor& by, const show& s, const base::uuid& entrance_id);
 
-// Call it wherever the link is shown. The entrance shows no names while one of its viewers may not see them. A nil
-// `user_id`, the operator's token, is not recorded.
+// Call it wherever the link is shown. The link ends when one of its viewers loses `sales` or signs out everywhere, and
+// shows no names while one of them may not see names. A nil `user_id`, the operator's token, is not recorded.
 void record_link_viewer(db::transaction& tx, const base::uuid& entrance_id, const base::uuid& user_id);
-// Without `to` the account is erased: its rows stay under a random id, which has no permissions.
-void reassign_link_viewer(db::transaction& tx, const base::uuid& from, const std::optional<base::uuid>& to);
+// For a merged or erased account. Its rows stay under a random id, which has no permissions, so its links stay ended.
+void anonymize_link_viewer(db::transaction& tx, const base::uuid& user_id);
+
+struct check_in_count
+{
+    std::int64_t tickets = 0;
+    std::int64_t came_in = 0;
+};
+check_in_count count_todays_check_ins(db::transaction& tx, const base::uuid& show_id);
 
 struct entrance_counts
 {
@@ -64,7 +71,7 @@ struct invalid_entry
     std::string why; // double, returned, replaced
     base::time_point scanned_at{};
     std::string door;
-    std::optional<base::time_point> first_at{}; // of a duplicate: the ticket's first entry
+    std::optional<base::time_point> first_at{}; // of a duplicate: the ticket's first entry of that day
     std::optional<std::string> first_door{};
 };
 BOOST_DESCRIBE_STRUCT(

@@ -18,6 +18,7 @@ namespace {
 constexpr db::statement select_offline_ticket_list{"scans.list", R"(
     select jsonb_build_object('show', s.number, 'time_zone', s.time_zone, 'door', d.title,
       'opens_at', extract(epoch from d.opens_at)::bigint, 'closes_at', extract(epoch from d.closes_at)::bigint,
+      'day_starts', array(select extract(epoch from midnight)::bigint from unnest(s.day_starts) midnight order by 1),
       'keys', jsonb_object($2::bigint[]::text[], $3::text[]),
       'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.kinds k where k.show_id = s.show_id),
       'stream_kinds', array(select k.number from tickets.kinds k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
@@ -29,7 +30,8 @@ constexpr db::statement select_offline_ticket_list{"scans.list", R"(
         where t.show_id = s.show_id and k.admits_to <> 'stream'),
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
             (select count(*) from tickets.doors o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
-        from tickets.entries e join tickets.tickets t using (ticket_id) where e.show_id = s.show_id and e.nth = 1))::text as list
+        from tickets.entries e join tickets.tickets t using (ticket_id)
+        where e.show_id = s.show_id and e.nth = 1 and e.is_today))::text as list
     from tickets.door_facts d join tickets.shows s using (show_id) where d.door_id = $1)"};
 
 constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(

@@ -29,7 +29,7 @@ struct scan_result
     std::string verdict;
     std::string name{};
     std::string kind{};
-    std::optional<base::time_point> first_at{}; // the ticket's earliest other entry
+    std::optional<base::time_point> first_at{}; // the ticket's earliest other entry of that day
     std::optional<std::string> first_door{};
 };
 BOOST_DESCRIBE_STRUCT(scan_result, (), (scan_id, verdict, name, kind, first_at, first_door))
