@@ -2,7 +2,8 @@
 
 import pytest
 from support.phone import OFFSET, Phone, link_account
-from support.world import BOT_TOKEN, COURSE, Failed, World, call, eventually, free_port
+from support.traces import wait_for_no_traces
+from support.world import BOT_TOKEN, COURSE, World, call, eventually, free_port
 
 
 def check_lesson_navigation(phone, lesson, title):
@@ -137,7 +138,6 @@ def check_account_deletion(world, phone, user):
     ((email, first_name),) = world.sql("select email, first_name from accounts.users where id = %s", user)
     (profile,) = world.sql("select first_name, username from telegram.telegram_users where telegram_id = %s", phone.id)
     identifiers = [w for w in {email, first_name, *profile} if w]
-    patterns = ["%" + w.replace("_", r"\_") + "%" for w in identifiers]
     world.gateway(
         "POST",
         "/v1/grants",
@@ -158,28 +158,7 @@ def check_account_deletion(world, phone, user):
         "telegram" not in dry_run.stdout and "grants" in dry_run.stdout and "--yes" in dry_run.stderr
     ), f"the dry run says: {dry_run.stdout}{dry_run.stderr}"
     world.ctl("users", "erase", email, "--reason", "asked for it by email", "--yes")
-    tables = [
-        name
-        for name, in world.sql(
-            "select format('%I.%I', schemaname, tablename) from pg_tables "
-            "where schemaname !~ '^(pg_|information_schema)'"
-        )
-    ]
-
-    def has_no_traces():
-        found = world.sql(
-            " union all ".join(
-                f"(select '{t}', t::text from {t} t where t::text ilike any(%s) limit 1)" for t in tables
-            ),
-            *[patterns] * len(tables),
-        )
-        has_no_traces.last = found
-        return not found
-
-    try:
-        eventually(30, f"nobody knows {identifiers} any more", has_no_traces)
-    except Failed:
-        raise Failed(f"{identifiers} still stand in: {has_no_traces.last}") from None
+    wait_for_no_traces(world, identifiers)
 
 
 @pytest.fixture(scope="module")

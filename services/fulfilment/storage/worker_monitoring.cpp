@@ -48,7 +48,7 @@ constexpr db::statement mark_silent{"fulfilment.mark_silent", R"(
       select from fulfilment.lease_ends l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id = w.worker_id and l.ended_at > w.last_seen_at and l.outcome = 'expired'
         and w.last_seen_at < now() - 2 * make_interval(secs => p.lease_seconds))
-    returning worker_id, name, last_seen_at)"};
+    returning user_id, worker_id, name, last_seen_at)"};
 
 constexpr db::statement select_alert_recipients{"fulfilment.select_alert_recipients", R"(
     select distinct on (r.user_id) r.user_id, p.course_id
@@ -108,6 +108,7 @@ int flag_unresponsive_workers(db::transaction& tx)
                 say("Reviewer not responding: {worker}"),
                 say("Last seen {when}. Their submissions are now available to other reviewers."),
                 {{"worker", name}});
+            n.about_user_id = db::get_optional<base::uuid>(w, "user_id");
             n.times = {{"when", last_seen}};
             n.set_link(path_of_tasks(), say("View submissions"));
             n.course_id = db::get<std::int64_t>(r, "course_id");

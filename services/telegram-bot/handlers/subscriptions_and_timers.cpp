@@ -10,6 +10,7 @@
 #include "handlers/students/progress_refresh.hpp"
 #include "storage/broadcast_recipients.hpp"
 #include "storage/membership_queue.hpp"
+#include "storage/notification_requests.hpp"
 #include "storage/sender_identities.hpp"
 
 #include "coursegate/runtime/account_hooks.hpp"
@@ -25,11 +26,13 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     };
     const auto forget = [](db::transaction& tx, const base::uuid& user_id) {
         erase_recipient(tx, user_id);
+        erase_notifications_about(tx, user_id);
         erase_deleted_users(tx, user_id);
         purge_members(tx);
     };
     const auto join = [](db::transaction& tx, const base::uuid& from, const base::uuid& to) {
         merge_recipients(tx, from, to);
+        merge_notifications_about(tx, from, to);
         merge_gift_recipients(tx, from, to);
     };
     runtime::register_account_hooks(daemon, {.merge = join, .erase = forget, .changed = greet});

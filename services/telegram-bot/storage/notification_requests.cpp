@@ -8,8 +8,22 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-constexpr db::statement insert_request{"telegram.insert_request",
-    "insert into telegram.wanted_notices (user_id, fact, wanted) values ($1, $2, $3) on conflict do nothing"};
+// The request may arrive after the erasure of the person whom it is about.
+constexpr db::statement insert_request{"telegram.insert_request", R"(
+    insert into telegram.wanted_notices (user_id, fact, wanted, about_user_id) select $1::uuid, $2, $3, $4::uuid
+    where not exists (select from accounts.v_ended_accounts where user_id = $4 and joined_to is null)
+    on conflict do nothing)"};
+
+constexpr db::statement move_requests_about{"telegram.move_requests_about",
+    "update telegram.wanted_notices set about_user_id = $2 where about_user_id = $1"};
+
+constexpr db::statement delete_requests_about{"telegram.delete_requests_about",
+    "delete from telegram.wanted_notices where about_user_id = $1 returning notice_id"};
+
+constexpr db::statement delete_queued_notification{"telegram.delete_queued_notification", R"(
+    with notice as (delete from telegram.notices where notice_id = $1 returning bot, notice_id),
+    email as (delete from telegram.mail_queue where letter_id = $1)
+    delete from telegram.messages m using notice n where m.bot = n.bot and m.key = 'notice/' || n.notice_id)"};
 
 constexpr db::statement select_waiting{"telegram.waiting_wanted", R"(
     select wanted, tried_telegram from telegram.wanted_notices
@@ -34,7 +48,7 @@ constexpr db::statement update_undelivered{"telegram.tell_wanted_anew", R"(
 void save_notification_request(db::transaction& tx, const events::notice_wanted& what)
 {
     const auto data = events::wrap("telegram-bot", what).data;
-    if (tx.exec(insert_request, what.user_id, what.fact, data).affected_rows() > 0)
+    if (tx.exec(insert_request, what.user_id, what.fact, data, what.about_user_id).affected_rows() > 0)
         wake_subscriber(tx, what.user_id, what.urgent, std::chrono::milliseconds(0));
 }
 
@@ -70,6 +84,17 @@ void requeue_undelivered_requests(
     db::transaction& tx, const std::vector<base::uuid>& notifications, const std::vector<base::uuid>& refused)
 {
     tx.exec(update_undelivered, notifications, refused);
+}
+
+void merge_notifications_about(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(move_requests_about, from, to);
+}
+
+void erase_notifications_about(db::transaction& tx, const base::uuid& user_id)
+{
+    for (const auto& r : tx.exec(delete_requests_about, user_id))
+        tx.exec(delete_queued_notification, db::get_optional<base::uuid>(r, "notice_id"));
 }
 
 } // namespace coursegate::telegram_bot

@@ -33,4 +33,8 @@ void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& not
 void requeue_undelivered_requests(db::transaction& tx, const std::vector<base::uuid>& notifications,
     const std::vector<base::uuid>& refused);
 
+// For the account hooks: the notifications to other readers that name or quote the person (about_user_id).
+void merge_notifications_about(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void erase_notifications_about(db::transaction& tx, const base::uuid& user_id);
+
 } // namespace coursegate::telegram_bot

@@ -50,12 +50,14 @@ constexpr db::statement update_until{
 // The placeholder for the URL in the body. No user text can match it as a JSON value, including the quotes.
 const std::string placeholder_url = "https://sealed.invalid/";
 
-button* find_sign_in_button(message& m)
+std::string* find_secret_url(message& m)
 {
+    if (!m.qr_code.empty())
+        return &m.qr_code;
     for (auto& row : m.rows)
         for (auto& b : row)
             if (b.action == button::kind::secret)
-                return &b;
+                return &b.value;
     return nullptr;
 }
 
@@ -95,6 +97,8 @@ std::string to_json(const message& m)
     if (!m.preview_url.empty())
         out["link_preview_options"] = {
             {"url", m.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
+    if (!m.qr_code.empty() && m.qr_code != placeholder_url)
+        throw std::logic_error("QR codes must be encrypted before they are stored");
     if (!m.qr_code.empty()) // parse_qr_image() reads it
         out["qr_code"] = m.qr_code;
     if (m.is_silent)
@@ -127,17 +131,17 @@ std::optional<std::string> decrypt_secret(
 
 } // namespace
 
-void encrypt_sign_in_link(new_message& m, const base::keyring* keys)
+void encrypt_message_secret(new_message& m, const base::keyring* keys)
 {
-    auto* const b = find_sign_in_button(m.content);
-    if (b == nullptr || keys == nullptr)
+    auto* const url = find_secret_url(m.content);
+    if (url == nullptr || keys == nullptr)
         return;
     const auto row = m.bot + "/" + m.key;
-    m.secret_box = keys->encrypt({"telegram.messages", "secret_box", row}, base::secret(b->value));
-    b->value = placeholder_url;
+    m.secret_box = keys->encrypt({"telegram.messages", "secret_box", row}, base::secret(*url));
+    *url = placeholder_url;
 }
 
-std::optional<std::string> decrypt_sign_in_link(const base::keyring* keys, const std::string& bot,
+std::optional<std::string> decrypt_message_secret(const base::keyring* keys, const std::string& bot,
     const std::string& key, const std::string& secret_box, std::string body)
 {
     if (secret_box.empty())

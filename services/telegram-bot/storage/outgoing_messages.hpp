@@ -38,14 +38,14 @@ struct new_message
     // broadcast, a loss is better.
     bool twice_if_unsure = true;
     std::optional<base::time_point> not_before{};
-    std::string secret_box{}; // see encrypt_sign_in_link
+    std::string secret_box{}; // see encrypt_message_secret
 };
 
-// Moves a secret button's URL out of the message and into `secret_box`; a message without such a button is unchanged.
+// Moves the URL of a QR code or a secret button into `secret_box`; a message with neither is unchanged.
 // Set `bot` and `key` first: decryption requires them.
-void encrypt_sign_in_link(new_message& m, const base::keyring* keys);
+void encrypt_message_secret(new_message& m, const base::keyring* keys);
 // The message's JSON as Telegram gets it. Returns nullopt if the secret can't be decrypted because its key is gone.
-std::optional<std::string> decrypt_sign_in_link(const base::keyring* keys, const std::string& bot,
+std::optional<std::string> decrypt_message_secret(const base::keyring* keys, const std::string& bot,
     const std::string& key, const std::string& secret_box, std::string body);
 
 // Adds messages to the send queue in the caller's transaction; the commit wakes the sender. An edit replaces earlier

@@ -78,6 +78,10 @@ constexpr db::statement delete_dialogues{"telegram.delete_dialogues",
     "delete from dialogues d using accounts.v_left_chats l"
     " where d.telegram_id = l.telegram_id and d.expires_at <= l.left_at + interval '30 minutes'"};
 
+// A staff member's prompt about a student has the student's ID, and may have the name.
+constexpr db::statement delete_dialogues_about{"telegram.delete_dialogues_about",
+    "delete from dialogues where expires_at < now() or strpos(data, $1::uuid::text) > 0"};
+
 constexpr db::statement delete_names{"telegram.delete_names", R"(
     delete from telegram_users p using accounts.v_left_chats l
     where p.telegram_id = l.telegram_id and p.changed_at <= l.left_at)"};
@@ -191,6 +195,7 @@ void erase_deleted_users(db::transaction& tx, const std::optional<base::uuid>& o
                  delete_notifications, delete_emails, delete_subscribers})
             tx.exec(statement, left);
     tx.exec(update_gift_receivers, only);
+    tx.exec(delete_dialogues_about, only);
     for (const auto& statement :
         {delete_messages, delete_dialogues, delete_names, delete_unmatched_user_gifts})
         tx.exec(statement);

@@ -269,7 +269,7 @@ TEST_CASE("a sign-in link is encrypted while queued, arrives intact, and is then
     auto m = make_notification_message(ann, "site/1", "Here is \"https://sealed.invalid/\" and your link");
     m.content.rows = {{{"Open", button::kind::secret, "https://site.example/login/link?token=0123456789"}}};
     CHECK_THROWS_AS(add_to_send_queue(p, {m}), std::logic_error);
-    encrypt_sign_in_link(m, &instance::keys());
+    encrypt_message_secret(m, &instance::keys());
     add_to_send_queue(p, {m});
     const std::string all = "select string_agg(m::text, '') from telegram.messages m";
     CHECK(p.query_value(all).find("0123456789") == std::string::npos);

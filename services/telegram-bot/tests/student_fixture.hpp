@@ -193,7 +193,7 @@ public:
                 m.key = s.key.empty() ? t.idempotency_key() : s.key;
                 m.content = s.content;
                 m.edits = s.edits;
-                encrypt_sign_in_link(m, ctx->keys);
+                encrypt_message_secret(m, ctx->keys);
                 all.push_back(std::move(m));
             }
             enqueue_messages(tx, all);

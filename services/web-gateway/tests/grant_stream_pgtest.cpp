@@ -68,12 +68,14 @@ std::int64_t lesson_of(const std::optional<http::sse_event>& e)
 
 } // namespace
 
-TEST_CASE("the log keeps a notification without its QR codes")
+TEST_CASE("the log keeps a notification without its values and QR codes")
 {
     auto e = lesson_passed_event(5, 1);
-    e.data = R"({"course_id":5,"qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
+    e.type = "notice_wanted";
+    e.data = R"({"values":{"name":"Anna"},"qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
     const auto kept = to_feed_record(e).event;
     CHECK(kept.find("Your ticket") != std::string::npos);
+    CHECK(kept.find("Anna") == std::string::npos);
     CHECK(kept.find("/T/0123") == std::string::npos);
 }
 

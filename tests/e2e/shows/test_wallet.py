@@ -12,6 +12,7 @@ import urllib.request
 import zoneinfo
 
 from support.box_office import add_person, add_show, add_telegram, buy, move_start_to_next_hour, update_show
+from support.traces import find_traces
 from support.world import BOT_TOKEN, eventually
 
 JOIN_URL = "https://meet.example.org/only-for-the-admitted"
@@ -59,6 +60,7 @@ def daylight_saving_change():
 
 
 def assert_not_logged(world, secrets):
+    assert not find_traces(world, secrets)
     for daemon in ("web-gateway", "box-office", "telegram-bot"):
         assert not [one for one in secrets if one.upper() in world.log(daemon).upper()], daemon
 

@@ -257,7 +257,7 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
     if (m.after.count() > 0)
         co_await async::sleep_for(m.after);
     const auto* const method = m.edits != 0 ? "editMessageText" : "sendMessage";
-    const auto body = decrypt_sign_in_link(ctx_.keys, s.bot, m.key, m.secret_box, m.body);
+    const auto body = decrypt_message_secret(ctx_.keys, s.bot, m.key, m.secret_box, m.body);
     if (!body) {
         --s.calls;
         s.ended.push_back(

@@ -269,7 +269,7 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
                               : s.key;
         m.content = std::move(s.content);
         m.edits = s.edits;
-        encrypt_sign_in_link(m, ctx_.keys);
+        encrypt_message_secret(m, ctx_.keys);
         out.messages.push_back(std::move(m));
     }
     for (auto& write : done.writes)

@@ -38,7 +38,7 @@ std::optional<std::string> channel_selector::channel_for(
 }
 
 void enqueue_notification(db::transaction& tx, const subscriber& who, new_notification n, message by_telegram,
-    email_text by_mail, std::vector<message> below)
+    email_text by_mail, std::vector<message> below, const base::keyring* keys)
 {
     n.user_id = who.user_id;
     if (n.bot.empty()) {
@@ -57,6 +57,7 @@ void enqueue_notification(db::transaction& tx, const subscriber& who, new_notifi
                 (i == 0 ? ""
                         : "/" + std::to_string(i)); // the first message determines the notification's outcome
         m.content = std::move(below[i]);
+        encrypt_message_secret(m, keys);
         enqueue_messages(tx, {m});
         if (n.until)
             set_message_expiry(tx, m, *n.until);

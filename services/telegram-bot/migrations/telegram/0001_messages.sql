@@ -63,7 +63,7 @@ create table messages (
     key text not null, -- what it is about: 'update/4711/0', 'notice/<id>', …
     chat_id bigint not null,
     lane smallint not null, -- priority: 0 replies, 1 notifications, 2 broadcasts
-    body text not null, -- JSON: parameters of sendMessage or editMessageText but for the ids
+    body text not null, -- JSON: parameters of sendMessage or editMessageText but for the ids; {} once it is done
     edits_message bigint, -- Telegram's id of the message that is changed …
     edits_key text, -- … or our key of it, when it may not be sent yet
     twice_if_unsure boolean not null, -- sent again when nobody knows whether it arrived
@@ -79,7 +79,7 @@ create table messages (
     done_at timestamptz, -- nothing more will happen to it
     quiet_from timestamptz, -- the recipient's next quiet hours …
     quiet_until timestamptz, -- … in which it waits for their end
-    secret_box bytea, -- the encrypted URL of a sign-in button; `body` has a placeholder for it
+    secret_box bytea, -- the encrypted URL of a sign-in button or QR code; `body` has a placeholder for it
     until timestamptz, -- the same
     -- sent; refused: permanently rejected by Telegram; unsure: see unsure_at; dropped: the chat is gone, or a later
     -- change of the same message came first
@@ -141,14 +141,16 @@ create table check_messages (
 create index check_messages_by_request on check_messages (request_id);
 create index check_messages_by_user on check_messages (user_id);
 
--- Erases the secret whenever a message is finished, by any statement.
-create function erase_secret() returns trigger language plpgsql as $$
+-- Erases the content whenever a message is finished, by any statement. It may name people other than its reader, and
+-- their erasure would not find it.
+create function erase_content() returns trigger language plpgsql as $$
 begin
     new.secret_box := null;
+    new.body := '{}';
     return new;
 end $$;
-create trigger messages_erase_secret before insert or update on messages for each row
-    when (new.done_at is not null and new.secret_box is not null) execute function erase_secret();
+create trigger messages_erase_content before insert or update on messages for each row
+    when (new.done_at is not null) execute function erase_content();
 
 create view v_bots as select name, username, courses, named_at from bots;
 

@@ -58,14 +58,15 @@ on_event::on_event(async::executor ex, db::pool& db)
           {.pause = write_batch_window, .isolate_failures = true})
 {}
 
-std::string without_qr_codes(std::string event)
+std::string without_notification_content(std::string event)
 {
-    if (event.find("\"qr_codes\"") == std::string::npos)
+    if (event.find("\"notice_wanted\"") == std::string::npos)
         return event;
     auto all = nlohmann::json::parse(event, nullptr, false);
     if (!all.is_object() || !all.contains("data") || !all["data"].is_object())
         return event;
     all["data"].erase("qr_codes");
+    all["data"].erase("values");
     return all.dump();
 }
 
@@ -73,7 +74,7 @@ feed_record to_feed_record(const events::envelope& e)
 {
     feed_record out;
     out.event_id = e.id;
-    out.event = without_qr_codes(e.serialize());
+    out.event = without_notification_content(e.serialize());
     out.type = e.type;
     set_subject_ids(out, nlohmann::json::parse(e.data, nullptr, false));
     return out;

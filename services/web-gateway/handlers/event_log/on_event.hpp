@@ -33,8 +33,9 @@ private:
     async::batcher<feed_record> records_;
 };
 
-// The JSON of an event without a notification's `qr_codes`. Such a code lets its bearer in, and staff read events.
-std::string without_qr_codes(std::string event);
+// The JSON of an event without a notification's `values` and `qr_codes`. They may name people other than the recipient,
+// whose erasure would not find them.
+std::string without_notification_content(std::string event);
 
 feed_record to_feed_record(const events::envelope& e);
 // Whom and what an event is about, by its `data`.

@@ -97,7 +97,7 @@ async::task<dead_letter_matches> dead_letters::search(std::string queue, dead_le
             if (!which.matches(message))
                 return;
             if (out.messages.size() < max_bodies)
-                message.body = truncate_body(without_qr_codes(m.body));
+                message.body = truncate_body(without_notification_content(m.body));
             out.messages.push_back(std::move(message));
         });
         out.more = seen == max_scanned;

@@ -123,6 +123,7 @@ void accept_team_invitation(
             {"course", require_course(tx, invitation.course_id, "course").name()}});
     n.set_link("/admin/courses/" + std::to_string(invitation.course_id) + "/team", say("View team"));
     n.course_id = invitation.course_id;
+    n.about_user_id = invitation.accepted_by->user_id;
     n.until = invitation.expires_at;
     outbox::add(tx, service_name, n);
 }
