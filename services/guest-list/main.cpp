@@ -4,6 +4,7 @@
 #include "handlers/invitation_pages.hpp"
 #include "handlers/link_routes.hpp"
 #include "storage/guests.hpp"
+#include "storage/links.hpp"
 
 #include "coursegate/runtime/account_hooks.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -24,8 +25,10 @@ try {
             site_mails = !env.text("MAIL_FROM", "sender address for outgoing email", "").empty();
         }};
     auto& db = daemon.database();
-    runtime::register_account_hooks(daemon,
-        {.merge = transfer_invitations, .erase = delete_user_invitations, .changed = match_user_invitations});
+    runtime::register_account_hooks(daemon, {.merge = transfer_invitations,
+                                                .erase = delete_user_invitations,
+                                                .changed = match_user_invitations,
+                                                .purge = purge_retained_removals});
     daemon.run_periodically(std::chrono::minutes(1), "invited",
         [&db]() -> async::task<void> { co_await db.transact(match_invitations_to_accounts); });
 

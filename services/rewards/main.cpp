@@ -6,6 +6,7 @@
 #include "storage/account_merge_and_deletion.hpp"
 #include "storage/attempts/attempt_deadline_timer.hpp"
 #include "storage/certificates/issuance_queue.hpp"
+#include "storage/retained_sanctions.hpp"
 
 #include "coursegate/runtime/account_hooks.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -28,8 +29,10 @@ try {
                 10'000'000, 500);
         }};
     auto& db = daemon.database();
-    runtime::register_account_hooks(daemon,
-        {.merge = merge_accounts, .erase = delete_account_data, .changed = enqueue_user_for_issuance});
+    runtime::register_account_hooks(daemon, {.merge = merge_accounts,
+                                                .erase = delete_account_data,
+                                                .changed = enqueue_user_for_issuance,
+                                                .purge = purge_retained_sanctions});
     start_score_updates(daemon);
 
     const site::pages pages;

@@ -1,6 +1,7 @@
 #include "purge.hpp"
 
 #include "storage/accounts/email_verification.hpp"
+#include "storage/accounts/inherited_restrictions.hpp"
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/security_alerts.hpp"
@@ -64,6 +65,8 @@ async::task<void> purge_expired_rows(db::pool& db)
     co_await purge_in_batches(db, "stepik_proofs", purge_stepik_proofs);
     co_await purge_in_batches(db, "stepik_connections", purge_stepik_connections);
     co_await purge_in_batches(db, "left_chats", purge_left_chats);
+    co_await purge_in_batches(db, "former_identities", purge_former_identities);
+    co_await purge_in_batches(db, "retained_restrictions", purge_retained_restrictions);
     co_await purge_in_batches(db, "questions", purge_questions);
     co_await purge_in_batches(db, "team_invitations", purge_team_invitations);
     co_await purge_in_batches(db, "imports", purge_imports);

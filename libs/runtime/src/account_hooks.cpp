@@ -41,6 +41,8 @@ struct account_follower
             co_await db.transact(body);
         }
         since = began - std::chrono::hours(1); // the overlap covers late commits and clocks that differ
+        if (hooks.purge)
+            co_await db.transact(hooks.purge);
     }
 };
 

@@ -70,7 +70,8 @@ async::task<void> update_unsettled_metrics(db::pool& db)
 void start_timers(runtime::slice_daemon& daemon, int years)
 {
     auto& db = daemon.database();
-    runtime::register_account_hooks(daemon, {.merge = reassign_orders, .erase = anonymize_buyer});
+    runtime::register_account_hooks(
+        daemon, {.merge = reassign_orders, .erase = anonymize_buyer, .purge = purge_retained_orders});
     daemon.subscriptions().on<events::course_structure_synced>(
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
     // A seat whose hold has ended is offered to the waitlist within 5 s, by these two together.
@@ -101,6 +102,10 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_promo_attempts); });
     daemon.run_periodically(
         1h, "purge-lookups", [&db]() -> async::task<void> { co_await db.autocommit(purge_gift_lookups); });
+    daemon.run_periodically(1h, "purge-networks", [&db] {
+        return run_in_batches(
+            db, [](db::transaction& tx) { return purge_order_networks(tx, rows_per_transaction); });
+    });
     daemon.run_periodically(1h, "purge", [&db, years] {
         return run_in_batches(db, [years](db::transaction& tx) {
             return purge_deleted_buyer_orders(tx, years, rows_per_transaction);

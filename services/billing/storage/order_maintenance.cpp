@@ -48,9 +48,17 @@ constexpr db::statement cancel_waiting{"billing.cancel_waiting",
 constexpr db::statement delete_user_entitlements{
     "billing.delete_user_entitlements", "delete from billing.entitlements where user_id = $1"};
 
+constexpr db::statement insert_retained_orders{"billing.retain_orders", R"(
+    insert into billing.retained_orders (order_id, user_id) select order_id, user_id from billing.orders
+    where user_id = $1 and (holds_use or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
+
+constexpr db::statement delete_retained_orders{"billing.purge_retained_orders", R"(
+    delete from billing.retained_orders
+    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+
 // A seat in a course becomes free. Goods keep their seats, because a friend may hold the ticket.
 constexpr db::statement update_pseudonym{"billing.update_pseudonym", R"(
-    update billing.orders set user_id = $2, email = '',
+    update billing.orders set user_id = $2, email = '', mailbox_id = null,
       has_left_place = has_left_place or not contents @? '$[*].item_id'
     where order_id = any ($1))"};
 
@@ -132,8 +140,14 @@ void anonymize_buyer(db::transaction& tx, const base::uuid& user_id)
         settle_order(tx, order_id);
     tx.exec(delete_user_entitlements, user_id);
     anonymize_refund_requests(tx, all);
+    tx.exec(insert_retained_orders, user_id);
     tx.exec(update_pseudonym, all, base::new_uuid());
     lock_stocks_of(tx, all);
+}
+
+void purge_retained_orders(db::transaction& tx)
+{
+    tx.exec(delete_retained_orders);
 }
 
 void reassign_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to)

@@ -17,6 +17,8 @@ int send_renewal_reminders(db::transaction& tx, int limit);
 // The account was deleted. Orders are kept for legal reasons under an untraceable pseudonym; entitlements and unpaid
 // orders end.
 void anonymize_buyer(db::transaction& tx, const base::uuid& user_id);
+// Used promo codes and free orders count for the person's next account, until this forgets them after a year.
+void purge_retained_orders(db::transaction& tx);
 
 // Two accounts were merged: moves the orders and entitlements of `from` to `to`.
 void reassign_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to);

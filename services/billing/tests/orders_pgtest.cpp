@@ -280,6 +280,30 @@ TEST_CASE("a refund revokes access immediately, whenever the money arrives")
     CHECK(s.transact(check_ledger_balances) == 0);
 }
 
+TEST_CASE("a promo code stays used for a year after its buyer's erasure")
+{
+    shop_fixture s;
+    s.add_promo_code("ONCE", "50, null, null", "10", 1);
+    const auto first = s.add_buyer(), second = s.add_buyer();
+    const auto change = [&](const base::uuid& who, const std::string& to) {
+        s.sql("update accounts.users set " + to + " where id = '" + shop_fixture::uuid_text(who) + "'");
+    };
+    const auto is_refused = [&] {
+        return s.try_place_order(s.make_order_input(second, "lesson", "ONCE")).refusal.has_value();
+    };
+    change(first, "google_sub = 'g'");
+    s.pay_in_full(s.place_order_or_throw(first, "lesson", "ONCE"));
+    change(first, "google_sub = null, deleted_at = now()");
+    change(second, "google_sub = 'g'");
+    CHECK(is_refused()); // billing has not heard of the erasure yet
+    s.transact([&](db::transaction& tx) { anonymize_buyer(tx, first); });
+    s.transact(purge_retained_orders);
+    CHECK(is_refused());
+    change(first, "deleted_at = now() - interval '367 days'");
+    s.transact(purge_retained_orders);
+    CHECK_FALSE(is_refused());
+}
+
 TEST_CASE("deleting an account anonymizes its orders, and merging accounts moves them")
 {
     shop_fixture s;

@@ -20,7 +20,8 @@ constexpr db::statement select_stored{"fulfilment.stored_bytes", R"(
         union all select package_id, null, bytes from fulfilment.text_sizes) s using (package_id)),
     courses as (select course_id, sum(bytes) as bytes from stored group by course_id),
     own as (select course_id from fulfilment.packages where package_id = $2)
-    select coalesce(sum(bytes) filter (where user_id = $1), 0)::bigint as of_buyer,
+    select coalesce(sum(bytes) filter (
+        where user_id = any (array(select other_id from accounts.v_same_person where user_id = $1) || $1::uuid)), 0)::bigint as of_buyer,
       coalesce(sum(bytes) filter (where package_id = $2), 0)::bigint as of_package,
       greatest(0, (select bytes from courses join own using (course_id)), (
         select sum(c.bytes) from own join accounts.v_roles a on a.role = 'author' and a.course_id = own.course_id

@@ -16,8 +16,10 @@ constexpr db::statement select_card{"guests.invitation_card", R"(
       union all
       select l.course_id, l.made_by, l.until,
         case when l.until <= now() or g.state = 'removed' then 'over' when g.state = 'in' then 'in'
-          when guests.state_of(l) in ('closed', 'expired') then 'over'
-          when g.state = 'declined' then 'open' else guests.state_of(l) end
+          when guests.state_of(l) in ('closed', 'expired') or guests.was_removed(l.link_id, $3) then 'over'
+          when g.state = 'declined' then 'open'
+          when exists (select from accounts.v_same_person a join guests.link_guests o on o.user_id = a.other_id
+            where a.user_id = $3 and o.link_id = l.link_id) then 'used_up' else guests.state_of(l) end
       from guests.links l left join guests.link_guests g on g.link_id = l.link_id and g.user_id = $3
       where not $1 and l.link_id = $2) i
     left join catalog.v_course_heads c using (course_id) left join learning.v_covers v using (course_id)

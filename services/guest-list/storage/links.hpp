@@ -88,5 +88,7 @@ bool decline_link_access(
 void reassign_invite_links(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 // Called when the account is deleted. Its links keep working, without the inviter's name.
 void erase_user_from_links(db::transaction& tx, const base::uuid& user_id);
+// Forgets the removed guests whose accounts were deleted a year ago.
+void purge_retained_removals(db::transaction& tx);
 
 } // namespace coursegate::guest_list

@@ -5,6 +5,7 @@
 #include "storage/exams/results.hpp"
 #include "storage/gifts/account_merge_and_deletion.hpp"
 #include "storage/leaderboard/leaderboard.hpp"
+#include "storage/retained_sanctions.hpp"
 
 namespace coursegate::rewards {
 
@@ -19,6 +20,7 @@ void merge_accounts(db::transaction& tx, const base::uuid& from, const base::uui
 
 void delete_account_data(db::transaction& tx, const base::uuid& user_id)
 {
+    retain_sanctions(tx, user_id);
     delete_granted_attempts(tx, user_id);
     delete_user_attempts(tx, user_id);
     delete_user_certificates(tx, user_id);

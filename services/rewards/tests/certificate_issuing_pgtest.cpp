@@ -3,6 +3,7 @@
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/signing_keys.hpp"
 #include "storage/certificates/verification.hpp"
+#include "storage/retained_sanctions.hpp"
 #include "tests/fixture.hpp"
 
 #include "coursegate/runtime/account_hooks.hpp"
@@ -308,10 +309,54 @@ TEST_CASE(
     CHECK(s.gateway.get(twin, file).status == 410);
     s.delete_account(twin);
     s.deliver_account_event(twin);
-    CHECK(s.verification_result(reissued) == "erased");
+    CHECK(s.verification_result(reissued) == "withdrawn");
     CHECK(s.gateway.get(s.anonymous_visitor(), file).status == 410);
-    CHECK(s.revocation_list().size() == 1); // Boris's version under the stolen key
+    CHECK(s.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
     CHECK(s.query_number("select count(*) from rewards.issues where paper ->> 'name' like 'Anna%'") == 0);
+}
+
+TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")
+{
+    issuing_fixture s;
+    s.add_design();
+    for (const std::string way : {"erasure", "unlinking", "merging"}) {
+        INFO(way);
+        const auto cheat = s.add_student(), next = s.add_student();
+        s.sql("update accounts.users set stepik_proved_at = now()");
+        if (way == "merging")
+            s.finish_course(next); // the valid certificate is the older one
+        s.finish_course(cheat);
+        const auto revoked = s.certificate_of(cheat);
+        s.revoke_as_staff(revoked);
+        const auto listed = s.revocation_list();
+
+        if (way == "unlinking")
+            s.sql(
+                "update accounts.users set stepik_user_id = null where id = " + s.sql_quoted(cheat.user_id));
+        else
+            s.delete_account(cheat, way == "merging" ? s.sql_quoted(next.user_id) : "null");
+        s.deliver_account_event(cheat);
+        s.sql("update accounts.users set stepik_user_id = " + std::to_string(cheat.stepik_user_id) +
+              " where id = " + s.sql_quoted(next.user_id));
+        s.deliver_account_event(next);
+
+        CHECK(s.certificate_state_of(next) == (way == "merging" ? "withdrawn" : "(none)"));
+        CHECK(s.revocation_list() == listed);
+        CHECK(s.verification_result(revoked.jws) == "withdrawn");
+        if (way != "erasure")
+            continue;
+        CHECK_THAT(s.gateway.get(next, "/certificates").text, Catch::Contains("in another account of yours"));
+        CHECK_THAT(
+            s.gateway.get(next, "/certificates/" + revoked.code).text, Catch::Contains("The school revoked"));
+        s.transact(purge_retained_sanctions);
+        s.reconcile_student(next);
+        CHECK(s.certificate_state_of(next) == "(none)");
+        s.sql("update accounts.users set deleted_at = deleted_at - interval '367 days'");
+        s.transact(purge_retained_sanctions);
+        s.reconcile_student(next);
+        CHECK(s.certificate_state_of(next) == "issued");
+        CHECK(s.revocation_list() == listed);
+    }
 }
 
 } // namespace coursegate::rewards::tests

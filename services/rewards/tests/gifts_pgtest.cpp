@@ -1,5 +1,6 @@
 // Gifts from the page and by rules. The tests write what telegram-bot would: its readings and its calls' outcomes.
 #include "storage/account_merge_and_deletion.hpp"
+#include "storage/gifts/planner_queries.hpp"
 #include "storage/gifts/purchases.hpp"
 #include "storage/gifts/rule_processing.hpp"
 #include "tests/fixture.hpp"
@@ -169,6 +170,28 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     second.join();
     CHECK(refusals == 1);
     CHECK(s.count_events("gift_wanted") == 3);
+}
+
+TEST_CASE("a gift counts for the next account of its recipient")
+{
+    gift_fixture s;
+    const auto first = s.add_graduate();
+    s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {s.checkbox_name(first), "on"}});
+    s.set_pending_purchase_outcomes("done");
+    REQUIRE(s.count_rows("purchases where state = 'done'") == 1);
+    s.sql(
+        "update accounts.users set deleted_at = now(), stepik_user_id = null, telegram_id = null where id = " +
+        s.sql_quoted(first.user_id));
+    s.transact([&](db::transaction& tx) { rewards::delete_account_data(tx, first.user_id); });
+
+    const auto second = s.add_graduate();
+    CHECK_THAT(s.gifts_page_html(), Contains(s.checkbox_name(second)));
+    s.sql("update accounts.users set telegram_id = " + std::to_string(first.stepik_user_id) +
+          " where id = " + s.sql_quoted(second.user_id));
+    CHECK_THAT(s.gifts_page_html(), !Contains(s.checkbox_name(second)));
+    const auto input =
+        s.transact([](db::transaction& tx) { return load_planner_input(tx, list_bots(tx).at(0), 500); });
+    CHECK(input.spent.gifts_sent_by_rule({}, base::to_string(second.user_id)) == 1);
 }
 
 TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and stops when it fails")

@@ -73,6 +73,10 @@ constexpr db::statement select_member_details{"telegram.member_news", R"(
         (select path from telegram.v_shows where show_id = m.source::uuid) end as show_path
     from channel_members m join channels c using (channel_id) where m.channel_id = $1 and m.telegram_id = $2)"};
 
+constexpr db::statement delete_retained_bans{"telegram.delete_retained_bans", R"(
+    delete from telegram.retained_bans
+    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+
 } // namespace
 
 void record_join_request(db::transaction& tx, const std::string& bot, const update& u)
@@ -102,6 +106,7 @@ bool reconcile_channel_members(db::transaction& tx)
 
 void purge_members(db::transaction& tx)
 {
+    tx.exec(delete_retained_bans);
     tx.exec(select_purge_members);
 }
 

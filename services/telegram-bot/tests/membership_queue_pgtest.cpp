@@ -55,11 +55,16 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
     testkit::check_sql_cases(channel, "telegram-bot",
         "select concat_ws('+', case when is_managed then 'managed' else 'unmanaged' end,"
         " case when doubted_at is not null then 'doubted' end, case when is_leaving then 'leaving' end)"
-        " from telegram.channel_members",
+        " from telegram.channel_members where telegram_id = 7",
         {
             {"nothing to do", "", claim, "", "(managed)"},
             {"a join request with a right", asks + entitled, claim, "(approveChatJoinRequest)",
                 "(managed+doubted)"},
+            {"a join request of a person whose other Telegram account is banned",
+                asks + entitled +
+                    "insert into telegram.channel_members (channel_id, telegram_id, status, user_id)"
+                    " select channel_id, 8, 'banned', id from telegram.channels, accounts.users",
+                claim, "", "(unmanaged)"},
             {"a join request without a right", asks, claim, "(tell_wait)", "(unmanaged)"},
             {"a stale right", asks + update_member_sql("has_right = true"), claim, "(tell_wait)",
                 "(unmanaged)"},

@@ -46,10 +46,14 @@ create table orders (
     -- it.
     withheld bigint not null default 0 check (withheld >= 0),
     is_test boolean not null default false, -- paid with test money, or last sent to a test account
+    mailbox_id uuid, -- the buyer's at the time, so that a change of address resets no limit; null: erased
+    network text, -- an HMAC, kept for a day if the order holds seats; null: unknown
     check (holds_use <= (code_id is not null)),
     constraint orders_returned_check check (returned between 0 and quantity)
 );
 create index orders_by_user on orders (user_id, created_at desc);
+create index orders_by_mailbox on orders (mailbox_id, created_at desc);
+create index orders_with_network on orders (seller_id) where network is not null;
 create index orders_to_expire on orders (expires_at) where state = 'open';
 create index orders_to_remind_of on orders (ends_at)
     where state = 'paid' and term in ('month', 'year') and not reminded;
@@ -173,3 +177,20 @@ begin
 end $$;
 create trigger insert_order_goods after insert on orders for each row when (new.contents @? '$[*].item_id')
     execute function insert_order_goods();
+
+-- Which erased account placed an order that a limit counts. Rows are kept for a year; other orders are anonymous at once.
+create table retained_orders (
+    order_id uuid primary key references orders on delete cascade,
+    user_id uuid not null
+);
+create index retained_orders_by_user on retained_orders (user_id);
+
+-- The orders that count against a buyer's limits: those of all accounts of the person, and those placed with the
+-- buyer's mailbox.
+create function orders_of_person(buyer uuid) returns setof orders language sql stable as $$
+    select * from billing.orders where order_id = any (array(
+        with person as (select other_id from accounts.v_same_person where user_id = buyer)
+        select order_id from billing.orders where user_id = any (array(table person) || buyer)
+        union all select order_id from billing.retained_orders where user_id = any (array(table person))
+        union all select order_id from billing.orders
+            where mailbox_id = (select m.mailbox_id from accounts.v_mailboxes m where m.user_id = buyer))) $$;

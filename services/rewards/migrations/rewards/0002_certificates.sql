@@ -73,8 +73,45 @@ create table issues (
 
 -- The codes of certificates whose holders' accounts were deleted: their URLs respond 410.
 create table erased_codes (
-    code text primary key
+    code text primary key,
+    was_revoked boolean not null default false
 );
+
+-- The revoked and replaced versions of erased certificates stay on the revocation list for ever. They name nobody.
+create table erased_credentials (
+    credential_id uuid primary key,
+    reason text not null
+);
+
+create view revoked_versions as
+    select certificate_id, i.credential_id, case c.state when 'withdrawn' then 'withdrawn' else 'replaced' end as reason
+    from certificates c join issues i using (certificate_id) where c.state = 'withdrawn' or i.version < c.version;
+
+create function erase_certificates(ids uuid[]) returns void language sql as $$
+    select from rewards.certificates where certificate_id = any (ids) order by certificate_id for update;
+    insert into rewards.erased_credentials
+        select credential_id, reason from rewards.revoked_versions where certificate_id = any (ids);
+    with gone as (delete from rewards.certificates where certificate_id = any (ids) returning code, version, state)
+    insert into rewards.erased_codes select code, state = 'withdrawn' from gone where version > 0 on conflict do nothing
+$$;
+
+-- Staff had revoked this certificate of an erased account. Rows are kept for a year.
+create table retained_revocations (
+    design_id uuid not null references designs on delete cascade,
+    user_id uuid not null,
+    primary key (design_id, user_id)
+);
+
+-- A refund is no sanction: the certificate can be bought again.
+create view staff_revocations as
+    select design_id, user_id from certificates where withdrawn_by is not null
+    union all select design_id, user_id from retained_revocations;
+create index certificates_revoked_by_staff on certificates (design_id, user_id) where withdrawn_by is not null;
+
+-- The certificates that an account cannot earn, because staff revoked them in another account of the person.
+create view inherited_revocations as
+    select p.user_id, r.design_id from accounts.v_same_person p join staff_revocations r on r.user_id = p.other_id
+    where p.other_id <> p.user_id;
 
 -- storage/certificates/issuance_queue.hpp
 create table due (

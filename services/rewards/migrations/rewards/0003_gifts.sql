@@ -69,6 +69,7 @@ create table purchases (
     rule_id uuid references gift_rules on delete set null, -- null: a manual gift
     -- The occasion: this person has finished these courses, or this gift is new.
     user_id uuid, -- null also once the account was deleted
+    erased_user_id uuid, -- that account, for a year: the gift counts for the person's next account
     courses bigint[] not null, -- sorted; empty for a new gift
     new_gift_id text,
     occasion_at timestamptz not null,
@@ -87,6 +88,7 @@ create unique index purchases_once on purchases (user_id, courses, new_gift_id, 
     where holds_occasion and (user_id is not null or new_gift_id is not null);
 create index purchases_by_bot on purchases (bot, purchase_id);
 create index purchases_by_user on purchases (user_id);
+create index purchases_by_person on purchases (coalesce(user_id, erased_user_id));
 create index purchases_by_occasion on purchases (occasion_at);
 create index purchases_by_rule on purchases (rule_id, answered_at);
 

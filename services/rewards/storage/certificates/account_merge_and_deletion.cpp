@@ -12,18 +12,17 @@ constexpr db::statement delete_due_of_user{
     "rewards.delete_due_of_user", "delete from rewards.due where user_id = $1"};
 
 constexpr db::statement erase_younger_certificates{"rewards.erase_younger_certificates", R"(
-    with gone as (delete from rewards.certificates where user_id in ($1, $2) and certificate_id not in (
+    select rewards.erase_certificates(array(select certificate_id from rewards.certificates
+      where user_id in ($1, $2) and certificate_id not in (
         select distinct on (design_id) certificate_id from rewards.certificates where user_id in ($1, $2)
-        order by design_id, issued_at, earned_at, certificate_id)
-      returning code, version)
-    insert into rewards.erased_codes select code from gone where version > 0 on conflict do nothing)"};
+        order by design_id, withdrawn_by is null, issued_at, earned_at, certificate_id))))"};
 
 constexpr db::statement move_certificates{
     "rewards.move_certificates", "update rewards.certificates set user_id = $2 where user_id = $1"};
 
 constexpr db::statement erase_certificates_of_user{"rewards.erase_certificates", R"(
-    with gone as (delete from rewards.certificates where user_id = $1 returning code, version)
-    insert into rewards.erased_codes select code from gone where version > 0 on conflict do nothing)"};
+    select rewards.erase_certificates(array(select certificate_id from rewards.certificates
+      where user_id = $1)))"};
 
 } // namespace
 

@@ -6,11 +6,12 @@
 
 namespace coursegate::rewards {
 
-// Where both accounts have a certificate of one design, the one that was issued first stays, and the other is erased.
+// Where both accounts have a certificate of one design, only one stays: one that staff revoked, or else the one that
+// was issued first.
 void merge_certificates(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 
-// Deletes names, documents and signatures. Only the codes stay, so that their URLs respond 410. An erased certificate
-// is on no revocation list.
+// Deletes names, documents and signatures. The codes stay, so that their URLs respond 410, and so do the entries of
+// the revocation list.
 void delete_user_certificates(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::rewards

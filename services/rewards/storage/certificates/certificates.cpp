@@ -38,7 +38,7 @@ constexpr db::statement select_certificates_of_user{"rewards.certificates_of_use
     order by c.earned_at desc, certificate_id desc)"};
 
 constexpr db::statement select_erased_code{
-    "rewards.erased_code", "select 1 from rewards.erased_codes where code = $1"};
+    "rewards.erased_code", "select was_revoked from rewards.erased_codes where code = $1"};
 
 constexpr db::statement lock_one_certificate{"rewards.lock_certificate",
     "select 1 from rewards.certificates where certificate_id = $1 for no key update"};
@@ -133,6 +133,11 @@ std::vector<certificate> list_user_certificates(db::transaction& tx, const base:
 bool is_erased_code(db::transaction& tx, std::string_view code)
 {
     return is_well_formed_code(code) && !tx.exec(select_erased_code, code).empty();
+}
+
+bool was_revoked_before_erasure(db::transaction& tx, std::string_view code)
+{
+    return db::get_first<bool>(tx.exec(select_erased_code, code), "was_revoked").value_or(false);
 }
 
 bool may_read_certificate(db::transaction& tx, const certificate& c, const site::visitor& who)

@@ -24,6 +24,8 @@ std::optional<certificate> find_certificate_by_code(db::transaction& tx, std::st
 std::vector<certificate> list_user_certificates(db::transaction& tx, const base::uuid& user_id);
 // True if the code belonged to a certificate of a deleted account: its URLs respond 410.
 bool is_erased_code(db::transaction& tx, std::string_view code);
+// For a code that is_erased_code() has accepted.
+bool was_revoked_before_erasure(db::transaction& tx, std::string_view code);
 
 // True if `who` may read the page and the files: everybody once the certificate is shared, before that the
 // holder and the staff who see all courses of the design.

@@ -38,6 +38,8 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
         or exists (select from rewards.certificates o where o.stepik_user_id in (p.stepik_user_id, c.stepik_user_id)
           and (o.design_id = $1) is true -- so that no plan reads all of the design's rows for each person
           and o.state = 'issued' and o.user_id is distinct from p.user_id) as is_left_out,
+      exists (select from rewards.staff_revocations where design_id = $1) -- spares most designs the next line
+        and $1 in (select r.design_id from rewards.inherited_revocations r where r.user_id = p.user_id) as was_revoked,
       done.passed, done.last_passed_at, done.is_backfill,
       coalesce(c.name, (select n.first_name || ' ' || n.last_name from accounts.v_names n where n.user_id = p.user_id), '') as name,
       x.title as exam_title, x.percent, x.pass_percent, x.handed_in_at,
@@ -108,7 +110,8 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
 
     auto& c = out.facts;
     c.user_id = db::get_optional<base::uuid>(row, "user_id");
-    c.is_excluded = db::get<bool>(row, "is_left_out");
+    c.was_revoked = db::get<bool>(row, "was_revoked");
+    c.is_excluded = c.was_revoked || db::get<bool>(row, "is_left_out");
     c.courses = lessons.courses;
     const auto passed = db::get<std::vector<std::int64_t>>(row, "passed");
     for (std::size_t i = 0; i < c.courses.size(); ++i)

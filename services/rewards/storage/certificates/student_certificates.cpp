@@ -42,6 +42,8 @@ own_certificates load_own_certificates(db::transaction& tx, const base::uuid& us
         p.code = db::get_optional<std::string>(row, "code");
         if (p.for_design.is_sold)
             p.shop_path = find_best_product_for_item(tx, p.for_design.design_id).shop_path();
+        if (facts.was_revoked)
+            out.revoked_titles.push_back(p.for_design.title);
         if (!facts.is_excluded)
             out.prospects.push_back(std::move(p));
     }

@@ -28,6 +28,7 @@ struct own_certificates
 {
     std::vector<certificate> held; // issued or revoked, the newest first
     std::vector<pending_certificate> prospects;
+    std::vector<std::string> revoked_titles{}; // of the certificates revoked in the person's other accounts
 };
 
 // The prospects are the designs that are enabled, and have a course in which the student is enrolled or was.

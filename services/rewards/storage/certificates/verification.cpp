@@ -22,9 +22,8 @@ constexpr db::statement select_signed_version{"rewards.signed_version", R"(
     select certificate_id, paper from rewards.issues where credential_id = $1 and jws = $2)"};
 
 constexpr db::statement select_revocations{"rewards.revocations", R"(
-    select i.credential_id, case c.state when 'withdrawn' then 'withdrawn' else 'replaced' end as reason
-    from rewards.certificates c join rewards.issues i using (certificate_id)
-    where c.state = 'withdrawn' or i.version < c.version order by 1)"};
+    select credential_id, reason from rewards.revoked_versions
+    union all select credential_id, reason from rewards.erased_credentials order by 1)"};
 
 constexpr db::statement select_latest_document{"rewards.select_latest_document", R"(
     select i.paper from rewards.issues i where i.version = 1 and i.certificate_id = (
@@ -72,8 +71,9 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
     if (!rows.empty())
         out.found = find_certificate(tx, db::get<base::uuid>(rows[0], "certificate_id"));
     if (!out.found) {
-        if (is_erased_code(tx, jwt_claim_substring(parts->payload, "sub", '/', '#')))
-            out.verdict = authenticity::erased;
+        if (const auto code = jwt_claim_substring(parts->payload, "sub", '/', '#'); is_erased_code(tx, code))
+            out.verdict =
+                was_revoked_before_erasure(tx, code) ? authenticity::withdrawn : authenticity::erased;
         return out;
     }
     out.signed_document = deserialize_document(db::get<std::string>(rows[0], "paper"));

@@ -23,11 +23,20 @@ constexpr db::statement select_bot_snapshot{"gifts.select_bot_snapshot", R"(
             select from accounts.v_roles r join accounts.v_students s using (user_id)
             where s.telegram_id = p.telegram_id and (r.role = 'admin' or r.course_id = any ($2)))) as reserve)"};
 
+// The gifts of an account that was erased or has lost its Stepik ID count for the account in which the person learns now.
 constexpr db::statement select_expenses{"gifts.select_expenses", R"(
-    select coalesce(rule_id, '00000000-0000-0000-0000-000000000000') as rule_id, coalesce(user_id::text, '') as person,
+    with successors as materialized (
+        select distinct on (other_id) other_id, c.user_id as successor
+        from rewards.certificates c,
+            unnest(array(select p.other_id from accounts.v_same_person p where p.user_id = c.user_id)) other_id
+        where c.issued_at > now() - interval '30 days' and other_id <> c.user_id
+            and not exists (select from accounts.v_students s where s.user_id = other_id and s.stepik_user_id is not null)
+        order by other_id, c.issued_at desc)
+    select coalesce(rule_id, '00000000-0000-0000-0000-000000000000') as rule_id,
+        coalesce(successor::text, user_id::text, '') as person,
         coalesce(channel, user_id::text, '') as receiver, gift_id, stars,
         case when state = 'done' then answered_at end as paid_at
-    from rewards.purchases
+    from rewards.purchases left join successors on other_id = coalesce(user_id, erased_user_id)
     where bot = $1 and (state in ('asked', 'unknown')
         or state = 'done' and (rule_id is not null or answered_at > now() - interval '25 hours'))
     order by paid_at)"};
@@ -62,7 +71,8 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
         select array_agg(coalesce(p.channel, '')) filter (
                 where p.holds_occasion or p.state in ('asked', 'unknown', 'done')) as closed_for,
             max(p.answered_at) filter (where p.state in ('refused', 'not_done')) as failed_at
-        from (select * from rewards.purchases where user_id = o.user_id
+        from (select * from rewards.purchases where coalesce(user_id, erased_user_id) = any (array(
+                select other_id from accounts.v_same_person where user_id = o.user_id))
             union all select * from without_account where occasion_at = o.at) p
         where p.courses = o.courses and p.new_gift_id is not distinct from o.new_gift_id) p)",
     false};

@@ -51,6 +51,7 @@ create table taps (
 );
 create index taps_by_person on taps (user_id);
 
+-- A ban applies to all accounts of the person. It outlives an erased account by a year, without the name.
 create table bans (
     ban_id uuid primary key default gen_random_uuid(),
     course_id bigint not null,
@@ -104,7 +105,8 @@ create function chat_rules(show uuid) returns jsonb language sql stable as $$
 $$;
 
 create function is_banned(show uuid, person uuid) returns boolean language sql stable as $$
-    select exists (select from stage.bans b join stage.live_shows() s using (course_id) where s.show_id = show and b.user_id = person)
+    select exists (select from stage.bans b join stage.live_shows() s using (course_id) where s.show_id = show
+        and b.user_id = any (array(select other_id from accounts.v_same_person where user_id = person)))
 $$;
 
 create function ensure_chat(show uuid) returns void language sql as $$
@@ -141,7 +143,8 @@ begin
     if found then return; end if;
     select count(*) as total, count(*) filter (where sent_at > clock_timestamp() - interval '10 seconds') as recent,
         max(sent_at) as last into own
-    from stage.messages where user_id = person and show_id = show and order_id is null;
+    from stage.messages where show_id = show and order_id is null
+        and user_id = any (array(select other_id from accounts.v_same_person where user_id = person) || person);
     seconds := ceil(c.slow_seconds - extract(epoch from clock_timestamp() - own.last));
     refusal := case
         when c.last_number >= 50000 or own.total >= case when staff then 5000 else 300 end then 'full'

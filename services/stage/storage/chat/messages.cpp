@@ -43,7 +43,10 @@ constexpr db::statement hide_messages_everywhere{"stage.hide_messages_everywhere
 constexpr db::statement erase_chat_rows{"stage.erase_chat_rows", R"(
     with said as (update stage.messages set user_id = null, name = null, text = '' where user_id = $1),
     tapped as (update stage.taps set user_id = null where user_id = $1)
-    delete from stage.bans where user_id = $1)"};
+    update stage.bans set name = null where user_id = $1)"};
+constexpr db::statement delete_retained_bans{"stage.delete_retained_bans", R"(
+    delete from stage.bans
+    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
 constexpr db::statement delete_old_chats{"stage.delete_old_chats", R"(
     delete from stage.chats where show_id in (
         select show_id from stage.chats c where created_at < now() - interval '1 year'
@@ -136,6 +139,7 @@ void anonymize_chat_user(db::transaction& tx, const base::uuid& user_id)
 void purge_chats(db::transaction& tx)
 {
     tx.exec(delete_old_chats);
+    tx.exec(delete_retained_bans);
 }
 
 } // namespace coursegate::stage

@@ -64,6 +64,23 @@ create index channel_members_lost on channel_members (channel_id) where is_manag
 create index on channel_members (user_id);
 create index on channel_members (telegram_id);
 
+-- The bans of erased accounts, for a year.
+create table retained_bans (
+    user_id uuid not null,
+    channel_id uuid not null references channels on delete cascade,
+    primary key (user_id, channel_id)
+);
+
+-- Telegram bans one Telegram account, and the person can link another.
+create function is_banned_in_other_account(m channel_members) returns boolean language plpgsql stable as $$
+declare
+    ids uuid[] := array(select other_id from accounts.v_same_person where user_id = m.user_id);
+begin
+    return exists (select from telegram.retained_bans where channel_id = m.channel_id and user_id = any (ids))
+        or exists (select from telegram.channel_members
+            where channel_id = m.channel_id and user_id = any (ids) and status = 'banned' and telegram_id <> m.telegram_id);
+end $$;
+
 -- Telegram has answered 429: the bot makes no call about members until then.
 create table member_pauses (
     bot text primary key,
@@ -223,6 +240,8 @@ begin
     perform from telegram.channel_doors order by channel_id for no key update;
     update telegram.channel_members m set user_id = j.joined_to from accounts.v_joined_accounts j where j.user_id = m.user_id;
     delete from telegram.channel_holders h using accounts.v_ended_accounts e where e.user_id = h.user_id;
+    insert into telegram.retained_bans select user_id, channel_id
+    from telegram.channel_members join accounts.v_ended_accounts using (user_id) where status = 'banned' on conflict do nothing;
     update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_right = false,
         why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_sure = true, is_held = false
     where (channel_id, telegram_id) in (
@@ -231,7 +250,8 @@ begin
         where seen_at <= left_at and user_id is null and loss is distinct from 'erased');
     delete from telegram.channel_members
     where not is_managed and not is_leaving and status <> 'ejected'
-        and (loss = 'erased' or (status in ('unknown', 'left', 'banned') and seen_at < now() - interval '90 days'));
+        and (loss = 'erased' or (seen_at < now() - interval '90 days'
+            and (status in ('unknown', 'left') or (status = 'banned' and user_id is null))));
 end $$;
 
 create view member_faults as
@@ -278,7 +298,9 @@ create function next_member_step(m channel_members, c channels) returns text lan
         when m.doubted_at is not null then 'getChatMember'
         when m.status = 'ejected' then 'unbanChatMember'
         when m.is_leaving then 'tell_loss'
-        when m.asked_at is not null and m.has_right then 'approveChatJoinRequest'
+        -- The request of a banned person waits in Telegram, where the channel's administrators can approve it.
+        when m.asked_at is not null and m.has_right then
+            case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
         -- A request by another link, to a channel that is not on sale, is the author's own business.
         when m.asked_at is not null and coalesce(m.told_at < m.asked_at - interval '1 hour', true) and c.course_id is not null
             and (m.by_our_link or telegram.product_of_channel(c.channel_id) is not null) then 'tell_wait'

@@ -26,8 +26,10 @@ std::string_view describe_retention(const std::string& part)
         {"requests", "retained for 30 days, with reasons removed"},
         {"audit", "retained with personal data removed"},
         {"user", "anonymized"},
+        {"ends_of_access", "retained for a year under a hash of the identity"},
     };
-    static constexpr std::string_view gone = "deleted; legally required records are retained anonymously";
+    static constexpr std::string_view gone =
+        "deleted; legally required records are retained anonymously, and sanctions and used quotas for a year";
     const auto found = known.find(part);
     return found == known.end() ? gone : found->second;
 }

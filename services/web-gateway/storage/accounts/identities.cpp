@@ -2,6 +2,7 @@
 
 #include "domain/errors.hpp"
 #include "storage/accounts/email_verification.hpp"
+#include "storage/accounts/inherited_restrictions.hpp"
 #include "storage/accounts/provisional_accounts.hpp"
 #include "storage/accounts/security_alerts.hpp"
 #include "storage/accounts/sessions.hpp"
@@ -179,6 +180,8 @@ std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identit
 void publish_account_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to)
 {
+    if (stepik_user_id)
+        inherit_restrictions(tx, user_id);
     events::account_linked linked;
     linked.user_id = user_id;
     linked.stepik_user_id = stepik_user_id;

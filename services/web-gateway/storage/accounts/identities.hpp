@@ -45,6 +45,7 @@ void clear_unverified_stepik_id(db::transaction& tx, const actor& by, std::int64
 
 // Publishes `account_linked`: grants may be waiting for the link. `joined_to`: the account that this one was
 // merged into.
+// With a Stepik ID, the account first inherits the restrictions of the person's earlier accounts.
 void publish_account_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to = {});
 

@@ -2,6 +2,7 @@
 
 #include "storage/accounts/api_keys.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/inherited_restrictions.hpp"
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/second_factors.hpp"
 #include "storage/accounts/sessions.hpp"
@@ -313,6 +314,7 @@ void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
     const bool is_by_others = by.why.has_value();
     if (!is_by_others)
         by.why = "The account was deleted by its owner.";
+    retain_restrictions(tx, user_id);
     tx.exec(record_left_chat, user_id);
     tx.exec(anonymize_import_rows, user_id);
     tx.exec(delete_events, user_id);

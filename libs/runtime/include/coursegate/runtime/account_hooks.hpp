@@ -26,6 +26,9 @@ struct account_hooks
     std::function<void(db::transaction&, const base::uuid& user_id)> erase{};
     // The account is new, or has another email or Stepik id. May be empty.
     std::function<void(db::transaction&, const base::uuid& user_id)> changed{};
+    // Runs each hour. Deletes the sanctions and used quotas that `erase` has retained, once they are a year old. May be
+    // empty.
+    std::function<void(db::transaction&)> purge{};
 };
 
 // Runs the hooks for each `account_linked`, in one transaction. A crash before COMMIT: the event comes again. After it:

@@ -1,0 +1,69 @@
+#include "storage/accounts/inherited_restrictions.hpp"
+
+#include "storage/work_requests.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement insert_retained_restrictions{"accounts.retain_restrictions", R"(
+    insert into accounts.retained_restrictions (user_id, course_id, lesson_id, access_until)
+    select $1::uuid, * from accounts.restrictions_of($1))"};
+
+constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", R"(
+    update accounts.former_identities set inherited_by = $1
+    where user_id <> $1 and inherited_by is distinct from $1 and identity_hmac = any (array(
+      select h from accounts.users u, accounts.identity_hmacs(u) h where u.id = $1))
+    returning user_id)"};
+
+// Returns the lessons to lock.
+constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
+    with inherited as (select r.* from unnest($2::uuid[]) former, accounts.restrictions_of(former) r
+      where r.course_id in (select course_id from catalog.courses)),
+    expiries as (insert into accounts.student_ends (user_id, course_id, access_until)
+      select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id
+      on conflict do nothing)
+    select course_id, lesson_id from inherited where lesson_id is not null
+    except select course_id, lesson_id from access.v_lesson_decision
+      where user_id = $1 and reason in ('closed_by_hand', 'granted_by_hand'))"};
+
+constexpr db::statement delete_former_identities{"accounts.purge_former_identities", R"(
+    delete from accounts.former_identities where ctid = any (array(
+      select ctid from accounts.former_identities where released_at < now() - interval '1 year' limit $1)))"};
+
+constexpr db::statement delete_retained_restrictions{"accounts.purge_retained_restrictions", R"(
+    delete from accounts.retained_restrictions where ctid = any (array(
+      select ctid from accounts.retained_restrictions where erased_at < now() - interval '1 year' limit $1)))"};
+
+} // namespace
+
+void retain_restrictions(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(insert_retained_restrictions, user_id);
+}
+
+void inherit_restrictions(db::transaction& tx, const base::uuid& user_id)
+{
+    const auto former = db::column<base::uuid>(tx.exec(claim_former_accounts, user_id), "user_id");
+    if (former.empty())
+        return;
+    actor by;
+    by.who = "web-gateway";
+    by.why = "Staff locked this lesson in an earlier account of the student.";
+    for (const auto& r : tx.exec(copy_restrictions, user_id, former))
+        request_revoke(
+            tx, by, user_id, db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
+}
+
+int purge_former_identities(db::transaction& tx, int limit)
+{
+    return static_cast<int>(tx.exec(delete_former_identities, limit).affected_rows());
+}
+
+int purge_retained_restrictions(db::transaction& tx, int limit)
+{
+    return static_cast<int>(tx.exec(delete_retained_restrictions, limit).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,23 @@
+// Passes on Stepik unlock videos for any account that links the Stepik ID. So the lessons that staff have locked for a
+// student, and the student's access expiry, follow the person to the next account.
+//
+// Each function runs in the transaction that changes the account: a crash leaves both changes or neither.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+namespace coursegate::web_gateway {
+
+// Call it before the account is anonymized.
+void retain_restrictions(db::transaction& tx, const base::uuid& user_id);
+
+// Copies the restrictions of the accounts that had one of this account's identities before. It does so once, so that
+// staff can lift them.
+void inherit_restrictions(db::transaction& tx, const base::uuid& user_id);
+
+// Each deletes up to `limit` rows that are a year old, and returns their number.
+int purge_former_identities(db::transaction& tx, int limit);
+int purge_retained_restrictions(db::transaction& tx, int limit);
+
+} // namespace coursegate::web_gateway
