@@ -912,7 +912,7 @@ components:
             findings:
               type: array
               description: Recommended changes to the encoder settings.
-              items: {type: string, enum: [video_codec, rare_keyframes, large_picture, high_bit_rate, no_sound, audio_codec, silence, too_loud]}
+              items: {type: string, enum: [video_codec, video_profile, rare_keyframes, large_picture, high_bit_rate, no_sound, audio_codec, audio_format, silence, too_loud]}
     ChatRules:
       type: object
       required: [slow_seconds, is_questions_only, is_open]

@@ -26,3 +26,19 @@ TEST_CASE("segments of an earlier encoder do not affect the keyframe interval", 
     REQUIRE(found.size() == 1);
     CHECK((found[0].began_ms == 3000 && found[0].seconds == 5));
 }
+
+TEST_CASE("profiles and channels that not every browser plays are noticed", "[studio]")
+{
+    const auto parse = [](const std::string& track, const std::string& content) {
+        return parse_publishers("<rtmp><stream><client><publishing/></client><" + track + ">" + content +
+                                "</" + track + "></stream></rtmp>")
+            .value()
+            .at(0);
+    };
+    CHECK(parse("video", "<profile></profile>").has_rare_video_profile);
+    CHECK_FALSE(parse("video", "<profile>Main</profile>").has_rare_video_profile);
+    CHECK_FALSE(parse("video", "<codec>H264</codec>").has_rare_video_profile);
+    CHECK(parse("audio", "<profile>Main</profile>").has_rare_audio_format);
+    CHECK(parse("audio", "<profile>LC</profile><channels>6</channels>").has_rare_audio_format);
+    CHECK_FALSE(parse("audio", "<profile>HE</profile><channels>2</channels>").has_rare_audio_format);
+}

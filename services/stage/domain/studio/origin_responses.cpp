@@ -29,6 +29,13 @@ Number parse_leading_number(std::string_view text)
     return out;
 }
 
+// The element is missing until the encoder has sent its configuration, and empty if the origin has no name for it.
+bool has_profile_other_than(std::string_view track, std::initializer_list<std::string_view> common)
+{
+    return track.find("<profile>") != std::string_view::npos &&
+           std::ranges::count(common, xml_element_content(track, "profile")) == 0;
+}
+
 rtmp_publisher parse_publisher(std::string_view stream, std::string_view client)
 {
     const auto number = [&](const char* name) {
@@ -43,8 +50,13 @@ rtmp_publisher parse_publisher(std::string_view stream, std::string_view client)
     out.width = up_to("width", 16'384);
     out.height = up_to("height", 16'384);
     out.frame_rate = up_to("frame_rate", 240);
-    out.video_codec = xml_element_content(xml_element_content(stream, "video"), "codec");
-    out.audio_codec = xml_element_content(xml_element_content(stream, "audio"), "codec");
+    const auto video = xml_element_content(stream, "video");
+    const auto audio = xml_element_content(stream, "audio");
+    out.video_codec = xml_element_content(video, "codec");
+    out.audio_codec = xml_element_content(audio, "codec");
+    out.has_rare_video_profile = has_profile_other_than(video, {"Baseline", "Main", "High"});
+    out.has_rare_audio_format =
+        has_profile_other_than(audio, {"LC", "HE", "HEv2", "SBR"}) || number("channels") > 2;
     out.bytes = std::clamp<std::int64_t>(number("bytes_in"), 0, std::int64_t{1} << 59); // its bits fit, too
     // bw_in, in bit/s, is 0 for the first ten seconds.
     const auto recent = number("bw_in") / 1000;

@@ -18,8 +18,10 @@ struct rtmp_publisher
     int width = 0;
     int height = 0;
     int frame_rate = 0;
-    std::string video_codec{}; // "H264"
-    std::string audio_codec{}; // "AAC"
+    std::string video_codec{};           // "H264"
+    std::string audio_codec{};           // "AAC"
+    bool has_rare_video_profile = false; // H.264 with 4:2:2, 4:4:4, 10 bits or lossless coding
+    bool has_rare_audio_format = false;  // surround sound, or an AAC profile other than LC and HE
     int kbit_per_second = 0;
     std::int64_t bytes = 0;                   // since the connection began to send
     std::optional<double> keyframe_seconds{}; // from the playlist; parse_publishers() leaves it empty

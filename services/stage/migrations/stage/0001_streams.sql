@@ -40,6 +40,8 @@ create table arrivals (
     frame_rate integer not null, -- 0: the encoder does not say
     video_codec text not null, -- empty: none, or one that the origin does not know
     audio_codec text not null,
+    has_rare_video_profile boolean not null default false, -- not every browser plays it
+    has_rare_audio_format boolean not null default false,
     kbit_per_second integer not null,
     keyframe_seconds double precision, -- null: no segment is whole yet
     bytes bigint not null,
@@ -164,13 +166,16 @@ begin
         select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
         if (found_one->>'client_id')::bigint = t.encoder_id then
             insert into stage.arrivals as a (show_id, width, height, frame_rate, video_codec, audio_codec,
-                kbit_per_second, keyframe_seconds, bytes)
-            select t.show_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds, bytes
+                kbit_per_second, keyframe_seconds, bytes, has_rare_video_profile, has_rare_audio_format)
+            select t.show_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds,
+                bytes, has_rare_video_profile, has_rare_audio_format
             from jsonb_populate_record(null::stage.arrivals, found_one)
             on conflict (show_id) do update set (width, height, frame_rate, video_codec, audio_codec, kbit_per_second,
                 keyframe_seconds, bytes, grown_at) = (excluded.width, excluded.height, excluded.frame_rate,
                 excluded.video_codec, excluded.audio_codec, excluded.kbit_per_second, excluded.keyframe_seconds,
-                excluded.bytes, case when a.bytes = excluded.bytes then a.grown_at else now() end)
+                excluded.bytes, case when a.bytes = excluded.bytes then a.grown_at else now() end),
+                has_rare_video_profile = excluded.has_rare_video_profile,
+                has_rare_audio_format = excluded.has_rare_audio_format
             returning a.grown_at < asked_at - interval '15 seconds' into is_hanging;
             -- The origin's own drop_idle_publisher misses a connection that has never sent a frame.
             update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
@@ -196,12 +201,13 @@ create view judged_arrivals as
     select a.show_id, width, height, nullif(frame_rate, 0) as frame_rate, video_codec, audio_codec, kbit_per_second,
         round(keyframe_seconds::numeric, 1)::double precision as keyframe_seconds, round(peak_db)::integer as peak_db,
         array_remove(array[
-            case when video_codec <> 'H264' then 'video_codec' end,
+            case when video_codec <> 'H264' then 'video_codec' when has_rare_video_profile then 'video_profile' end,
             case when keyframe_seconds >= 1.5 or keyframe_seconds is null and video_codec = 'H264'
                 and t.encoder_since < now() - interval '15 seconds' then 'rare_keyframes' end,
             case when least(width, height) > 1080 then 'large_picture' end,
             case when kbit_per_second > 5000 then 'high_bit_rate' end,
             case when audio_codec = '' then 'no_sound' when audio_codec <> 'AAC' then 'audio_codec'
+                when has_rare_audio_format then 'audio_format'
                 when peak_db is not null and coalesce(heard_at < now() - interval '30 seconds', true) then 'silence'
                 when peak_db >= -0.1 then 'too_loud' end], null) as findings
     from arrivals a join streams t using (show_id)
