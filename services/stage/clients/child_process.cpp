@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <fstream>
 #include <system_error>
 #include <utility>
 
@@ -48,16 +49,24 @@ struct child_pipe
     std::array<int, 2> ends{};
 };
 
-// Runs between fork() and exec(), where only async-signal-safe calls are allowed.
-[[noreturn]] void exec_in_child(
-    char* const* arguments, char* const* environment, std::array<int, 3> streams, pid_t parent, int niceness)
+// This and the next function run between fork() and exec(), where only async-signal-safe calls are allowed.
+bool limit_this_process(const process_limits& limits)
+{
+    if (limits.niceness > 0)
+        ::setpriority(PRIO_PROCESS, 0, limits.niceness);
+    const auto seconds = static_cast<rlim_t>(limits.processor_time.count());
+    const rlimit processor{seconds, seconds};
+    const rlimit memory{limits.memory_bytes, limits.memory_bytes};
+    return ::setrlimit(RLIMIT_CPU, &processor) == 0 && ::setrlimit(RLIMIT_DATA, &memory) == 0;
+}
+
+[[noreturn]] void exec_in_child(char* const* arguments, char* const* environment, std::array<int, 3> streams,
+    pid_t parent, const process_limits& limits)
 {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != parent)
+    if (::getppid() != parent || !limit_this_process(limits))
         ::_exit(126);
     ::setpgid(0, 0); // Ctrl+C in a terminal reaches the daemon alone
-    if (niceness > 0)
-        ::setpriority(PRIO_PROCESS, 0, niceness);
     sigset_t none;
     ::sigemptyset(&none);
     ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
@@ -86,7 +95,8 @@ std::string read_from_child(int descriptor)
 
 } // namespace
 
-child_process::child_process(const std::vector<std::string>& arguments, int niceness)
+child_process::child_process(const std::vector<std::string>& arguments, const process_limits& limits)
+    : deadline_(std::chrono::steady_clock::now() + limits.time)
 {
     auto copies = arguments;
     std::vector<char*> pointers;
@@ -95,7 +105,9 @@ child_process::child_process(const std::vector<std::string>& arguments, int nice
         pointers.push_back(argument.data());
     pointers.push_back(nullptr);
     std::string path = "PATH=/usr/local/bin:/usr/bin:/bin";
-    const std::array<char*, 2> environment{path.data(), nullptr};
+    // Debian's ffmpeg may load OpenBLAS, which would reserve memory for each processor.
+    std::string blas_threads = "OPENBLAS_NUM_THREADS=1";
+    const std::array<char*, 3> environment{path.data(), blas_threads.data(), nullptr};
 
     child_pipe input;
     child_pipe output;
@@ -106,7 +118,7 @@ child_process::child_process(const std::vector<std::string>& arguments, int nice
         throw std::system_error(errno, std::generic_category(), "fork");
     if (pid_ == 0)
         exec_in_child(pointers.data(), environment.data(), {input.ends[0], output.ends[1], errors.ends[1]},
-            parent, niceness);
+            parent, limits);
     input_ = input.release_end(1);
     output_ = output.release_end(0);
     errors_ = errors.release_end(0);
@@ -154,6 +166,15 @@ bool child_process::has_ended()
         pid_ = -1;
         result_.status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     }
+    if (pid_ > 0 && std::chrono::steady_clock::now() >= deadline_) {
+        result_.is_timed_out = true;
+        ::kill(pid_, SIGKILL);
+    }
+    // The child can't do this itself: until exec() it is not dumpable, like the daemon, and its files belong to root.
+    if (pid_ > 0 && !is_first_oom_victim_)
+        is_first_oom_victim_ =
+            (std::ofstream("/proc/" + std::to_string(pid_) + "/oom_score_adj") << "1000" << std::flush)
+                .good();
     result_.output += read_from_child(output_);
     result_.output.resize(std::min(result_.output.size(), max_stdout_bytes));
     result_.errors += read_from_child(errors_);
@@ -168,22 +189,16 @@ bool child_process::has_ended()
 async::task<process_result> child_process::close_input_and_wait(std::chrono::milliseconds timeout)
 {
     close_input();
-    const auto deadline = std::chrono::steady_clock::now() + timeout;
-    while (!has_ended()) {
-        if (std::chrono::steady_clock::now() >= deadline) {
-            result_.is_timed_out = true;
-            ::kill(pid_, SIGKILL);
-        }
+    deadline_ = std::min(deadline_, std::chrono::steady_clock::now() + timeout);
+    while (!has_ended())
         co_await async::sleep_for(child_poll_interval);
-    }
     co_return result_;
 }
 
-async::task<process_result> run_process(
-    std::vector<std::string> arguments, std::chrono::milliseconds timeout, int niceness)
+async::task<process_result> run_process(std::vector<std::string> arguments, process_limits limits)
 {
-    child_process program{arguments, niceness};
-    co_return co_await program.close_input_and_wait(timeout);
+    child_process program{arguments, limits};
+    co_return co_await program.close_input_and_wait(limits.time);
 }
 
 } // namespace coursegate::stage

@@ -22,13 +22,23 @@ struct process_result
     bool is_ok() const { return status == 0; }
 };
 
+// Every program has these limits, because its input chooses its cost. Above `memory_bytes` its allocations fail, and
+// after either time it is killed. If the service runs out of memory, the kernel kills programs before the daemon.
+struct process_limits
+{
+    std::chrono::seconds time{10};
+    std::chrono::seconds processor_time = time;
+    std::size_t memory_bytes = 320 << 20; // the heap and the stacks of threads, used or not
+    int niceness = 0;                     // 1 to 19 lowers the priority
+};
+
 // Belongs to the thread of the event loop. One coroutine at a time may wait.
 class child_process
 {
 public:
-    // `arguments[0]` is looked up in PATH; no shell reads the arguments. `niceness` 0-19 lowers the priority.
+    // `arguments[0]` is looked up in PATH; no shell reads the arguments.
     // Throws std::system_error if the system has no process or descriptor left.
-    explicit child_process(const std::vector<std::string>& arguments, int niceness = 0);
+    child_process(const std::vector<std::string>& arguments, const process_limits& limits);
     ~child_process(); // kills the program if it still runs
     child_process(const child_process&) = delete;
     child_process& operator=(const child_process&) = delete;
@@ -36,7 +46,7 @@ public:
     // Writes to standard input. False: the program has closed its input, or has not read the bytes in time.
     async::task<bool> write(std::string_view bytes, std::chrono::milliseconds timeout);
 
-    // Never waits. Also empties the program's output pipes, so call it regularly while the program runs.
+    // Never waits. Also empties the program's output pipes and enforces its time, so call it regularly.
     bool has_ended();
 
     // Closes standard input and waits for the end. After `timeout` the program is killed.
@@ -45,15 +55,16 @@ public:
 private:
     void close_input();
 
+    std::chrono::steady_clock::time_point deadline_;
     int pid_ = -1; // -1 once the program has ended
     int input_ = -1;
     int output_ = -1;
     int errors_ = -1;
+    bool is_first_oom_victim_ = false;
     process_result result_;
 };
 
 // Runs a program without input to its end. A cancelled wait kills the program.
-async::task<process_result> run_process(
-    std::vector<std::string> arguments, std::chrono::milliseconds timeout, int niceness = 0);
+async::task<process_result> run_process(std::vector<std::string> arguments, process_limits limits = {});
 
 } // namespace coursegate::stage

@@ -1,6 +1,7 @@
 #include "clients/ffmpeg_concat.hpp"
 
 #include "clients/child_process.hpp"
+#include "domain/recording/recording_format.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -19,6 +20,9 @@ namespace {
 constexpr int concat_niceness =
     5; // live streams go first, but a busy machine must not starve the concatenation
 constexpr std::chrono::hours concat_step_timeout(12);
+constexpr std::size_t concat_memory_bytes = 512 << 20;
+constexpr std::uintmax_t bytes_per_processor_second = 4'000; // less than a second of still slides with sound
+constexpr double max_lost_seconds_per_part = 2;
 
 // A command line. Words are split at spaces, and a path is one argument.
 struct ffmpeg_command
@@ -42,6 +46,7 @@ struct ffmpeg_command
     {
         return add_options(
             "-protocol_whitelist file -codec_whitelist h264,aac,mp3float,flv -max_pixels 16777216")
+            .add_options("-threads 1")              // each thread would hold its own frames
             .add_options("-fflags +discardcorrupt") // the last frame of a segment may be cut off
             .add_options(path.extension() == ".mp4" ? "-f mp4 -i" : "-f flv -i")
             .add_path(path);
@@ -50,10 +55,10 @@ struct ffmpeg_command
 
 struct probed_input : concat_input
 {
-    int width = 0;
-    int height = 0;
-    bool is_h264 = false;
-    std::string audio_codec; // empty: no sound
+    frame_size size;
+    bool can_copy_video = false;
+    bool has_audio = false;
+    bool can_copy_audio = false;
     int sample_rate = 48'000;
     int channels = 2;
 };
@@ -72,21 +77,27 @@ std::optional<probed_input> parse_ffprobe_output(const concat_input& input, cons
     probed_input out;
     static_cast<concat_input&>(out) = input;
     for (const auto& s : probe["streams"])
-        if (s.value("codec_type", "") == "video" && out.width == 0) {
-            out.width = s.value("width", 0);
-            out.height = s.value("height", 0);
-            out.is_h264 = s.value("codec_name", "") == "h264";
+        if (s.value("codec_type", "") == "video" && out.size.width == 0) {
+            out.size = {s.value("width", 0), s.value("height", 0)};
+            out.can_copy_video = s.value("codec_name", "") == "h264" && !input.summary.video_changes &&
+                                 is_playable_h264(s.value("profile", ""), s.value("pix_fmt", ""));
+            if (input.file.extension() == ".mp4")
+                out.summary.video_seconds =
+                    parse_decimal_field(s, "duration") - parse_decimal_field(s, "start_time");
         }
         else if (s.value("codec_type", "") == "audio" && s.value("channels", 0) > 0) {
-            out.audio_codec = s.value("codec_name", "");
+            out.has_audio = true;
             out.sample_rate = static_cast<int>(parse_decimal_field(s, "sample_rate"));
             out.channels = s.value("channels", 0);
+            out.can_copy_audio = s.value("codec_name", "") == "aac" && s.value("profile", "") == "LC" &&
+                                 out.channels <= 2 && !input.summary.audio_changes;
         }
     for (const auto& p : probe["packets"]) {
         const double at =
             parse_decimal_field(p, "dts_time") - parse_decimal_field(probe["format"], "start_time");
-        if (out.width > 0 && p.value("codec_type", "") == "video" && p.value("flags", "").starts_with('K') &&
-            (input.part.begins == 0 || at >= input.part.begins) && at < input.part.ends)
+        if (out.size.width > 0 && p.value("codec_type", "") == "video" &&
+            p.value("flags", "").starts_with('K') && (input.part.begins == 0 || at >= input.part.begins) &&
+            at < input.part.ends)
         {
             out.part.begins = input.part.begins == 0 ? 0 : at - 0.002; // the times are rounded
             return out;
@@ -100,29 +111,28 @@ ffmpeg_command ffprobe_command(const concat_input& input)
     ffmpeg_command line;
     return line.add_options("ffprobe -v error -of json=c=1 -read_intervals")
         .add_options(input.part.begins == 0 ? "%+#3000" : fmt::format("{:.3f}%+#3000", input.part.begins))
-        .add_options("-show_entries format=start_time:packet=codec_type,dts_time,flags:"
-                     "stream=codec_type,codec_name,width,height,sample_rate,channels")
+        .add_options(
+            "-show_entries format=start_time:packet=codec_type,dts_time,flags:"
+            "stream=codec_type,codec_name,profile,pix_fmt,start_time,duration,width,height,sample_rate,channels")
         .add_input(input.file);
+}
+
+bool matches_video_format(const probed_input& input, const probed_input& lead)
+{
+    return input.can_copy_video && input.size == lead.size;
 }
 
 // The format of the whole recording: that of the largest input, as far as browsers play it.
 probed_input choose_output_format(const std::vector<probed_input>& all)
 {
     auto out = *std::ranges::max_element(all, {}, &probed_input::bytes);
-    if (!out.is_h264) {
-        out.width = 1280;
-        out.height = 720;
-    }
-    if (out.audio_codec != "aac") {
+    if (!std::ranges::all_of(all, [&](const auto& input) { return matches_video_format(input, out); }))
+        out.size = size_for_encoding(out.size);
+    if (!out.can_copy_audio) {
         out.sample_rate = 48'000;
         out.channels = 2;
     }
     return out;
-}
-
-bool matches_video_format(const probed_input& input, const probed_input& lead)
-{
-    return input.is_h264 && input.width == lead.width && input.height == lead.height;
 }
 
 // Each input becomes MPEG-TS first: ffmpeg's concat matches streams by their order, which differs between segments,
@@ -131,9 +141,9 @@ ffmpeg_command normalize_command(
     const probed_input& input, const probed_input& lead, const std::filesystem::path& to)
 {
     ffmpeg_command line;
-    line.add_options("ffmpeg -nostdin -v error -y").add_input(input.file);
-    line.add_options(input.audio_codec.empty() ? "-f lavfi -i anullsrc -map 0:v:0 -map 1:a -shortest"
-                                               : "-map 0:v:0 -map 0:a:0");
+    line.add_options("ffmpeg -nostdin -v error -y -filter_threads 1").add_input(input.file);
+    line.add_options(
+        !input.has_audio ? "-f lavfi -i anullsrc -map 0:v:0 -map 1:a -shortest" : "-map 0:v:0 -map 0:a:0");
     if (input.part.begins > 0)
         line.add_options(fmt::format("-ss {:.3f}", input.part.begins));
     line.add_options(fmt::format("-to {:.3f}", input.part.ends));
@@ -143,9 +153,9 @@ ffmpeg_command normalize_command(
             : fmt::format("-vf scale={0}:{1}:force_original_aspect_ratio=decrease:force_divisible_by=2,"
                           "pad={0}:{1}:-1:-1,setsar=1,fps=30 -c:v libx264 -preset veryfast -pix_fmt yuv420p "
                           "-bf 0 -g 60 -threads 2",
-                  lead.width, lead.height));
-    const bool fits_sound = input.audio_codec == "aac" && input.sample_rate == lead.sample_rate &&
-                            input.channels == lead.channels;
+                  lead.size.width, lead.size.height));
+    const bool fits_sound =
+        input.can_copy_audio && input.sample_rate == lead.sample_rate && input.channels == lead.channels;
     line.add_options(
         fits_sound ? "-c:a copy" : fmt::format("-c:a aac -ar {} -ac {}", lead.sample_rate, lead.channels));
     return line.add_options("-map_metadata -1 -f mpegts").add_path(to);
@@ -184,10 +194,13 @@ bool ran_out_of_disk(const process_result& run)
     return run.errors.find("No space left") != std::string::npos;
 }
 
-// For example, out of memory. The segment is not at fault, and a skipped segment would be deleted.
-bool was_killed(const process_result& run)
+// The segment is not at fault, and a skipped segment would be deleted. A decoder without memory drops frames, and
+// ffmpeg may still end with 0.
+bool ran_out_of_resources(const process_result& run)
 {
-    return run.status == 128 + SIGKILL && !run.is_timed_out;
+    const auto says = [&](const char* text) { return run.errors.find(text) != std::string::npos; };
+    return run.status == 128 + SIGKILL || ran_out_of_disk(run) || says("Cannot allocate memory") ||
+           says("get_buffer() failed") || says("malloc of size");
 }
 
 concat_result concat_failure(const process_result& run)
@@ -196,9 +209,83 @@ concat_result concat_failure(const process_result& run)
         ran_out_of_disk(run) ? "no_room" : "broken", fmt::format("exit code {}: {}", run.status, run.errors)};
 }
 
-async::task<process_result> run_ffmpeg_command(ffmpeg_command line)
+// Processor time follows the input's size, because a few bytes can claim to be hours of video.
+async::task<process_result> run_ffmpeg_command(ffmpeg_command line, std::uintmax_t input_bytes)
 {
-    return run_process(std::move(line.arguments), concat_step_timeout, concat_niceness);
+    const std::chrono::seconds processor_time(60 + input_bytes / bytes_per_processor_second);
+    return run_process(std::move(line.arguments),
+        {concat_step_timeout, processor_time, concat_memory_bytes, concat_niceness});
+}
+
+// Only keyframes are decoded: the format changes nowhere else, and all frames would take many minutes an hour.
+ffmpeg_command list_keyframes_command(const std::string& stem)
+{
+    ffmpeg_command line;
+    return line.add_options("ffprobe -v error -select_streams v -skip_frame nokey -of default=nw=1")
+        .add_options("-show_entries frame=width,height,pix_fmt")
+        .add_input(stem + ".mp4");
+}
+
+struct join_attempt
+{
+    concat_result result;
+    bool has_failed_check = false;
+};
+
+async::task<join_attempt> check_recording(
+    concat_result made, std::string stem, frame_size size, double min_seconds)
+{
+    const concat_input joined{stem + ".mp4", {0, 1e6}, std::filesystem::file_size(stem + ".mp4")};
+    // The playlist's length proves nothing: it also counts frames that ffmpeg has squeezed into one instant.
+    const auto probe = co_await run_ffmpeg_command(ffprobe_command(joined), joined.bytes);
+    const auto probed = parse_ffprobe_output(joined, probe.output);
+    const double seconds = probed ? std::max(0.0, probed->summary.video_seconds) : 0;
+    const auto run = co_await run_ffmpeg_command(list_keyframes_command(stem), joined.bytes);
+    if (seconds < min_seconds)
+        made.detail =
+            fmt::format("the recording has {:.0f} s instead of at least {:.0f} s", seconds, min_seconds);
+    else if (!run.is_ok() || !run.errors.empty() || !are_keyframes_uniform(run.output, size))
+        made.detail = "the recording does not decode in one format: " + run.errors;
+    else
+        co_return join_attempt{made};
+    made.problem = "broken";
+    co_return join_attempt{made, true};
+}
+
+async::task<join_attempt> join_and_check(
+    const std::vector<probed_input>& inputs, std::filesystem::path stem, bool skips_failures)
+{
+    concat_result out;
+    std::string listed;
+    std::uintmax_t bytes = 0;
+    double min_seconds = 0;
+    const auto lead = choose_output_format(inputs);
+    for (const auto& input : inputs) {
+        const auto name = fmt::format("part{}.ts", &input - inputs.data());
+        const auto run = co_await run_ffmpeg_command(
+            normalize_command(input, lead, stem.parent_path() / name), input.bytes);
+        const bool may_skip = skips_failures && input.file.extension() != ".mp4";
+        if (ran_out_of_resources(run) || !(run.is_ok() || may_skip))
+            co_return join_attempt{concat_failure(run)};
+        if (!run.is_ok()) {
+            ++out.skipped;
+            continue;
+        }
+        listed += "file " + name + "\n";
+        bytes += input.bytes;
+        min_seconds += std::max(0.0, input.summary.video_seconds - max_lost_seconds_per_part);
+        out.encoded += matches_video_format(input, lead) ? 0 : 1;
+    }
+    const auto list = stem.parent_path() / "list.txt";
+    if (listed.empty() || !(std::ofstream(list) << listed << std::flush)) {
+        out.problem = listed.empty() ? "nothing" : "no_room";
+        co_return join_attempt{out};
+    }
+    const auto run = co_await run_ffmpeg_command(concat_command(list, stem.string()), bytes);
+    out.seconds = playlist_seconds(stem.string() + ".m3u8");
+    if (!run.is_ok() || ran_out_of_resources(run) || out.seconds == 0)
+        co_return join_attempt{concat_failure(run)};
+    co_return co_await check_recording(out, stem.string(), lead.size, min_seconds);
 }
 
 } // namespace
@@ -206,48 +293,28 @@ async::task<process_result> run_ffmpeg_command(ffmpeg_command line)
 async::task<concat_result> concat_segments(
     std::vector<concat_input> inputs, std::filesystem::path stem, bool skips_failures)
 {
-    concat_result out;
+    int unreadable = 0;
     std::vector<probed_input> readable;
     for (const auto& input : inputs) {
-        const auto run = co_await run_ffmpeg_command(ffprobe_command(input));
+        const auto run = co_await run_ffmpeg_command(ffprobe_command(input), input.bytes);
         const auto probed = run.is_ok() ? parse_ffprobe_output(input, run.output) : std::nullopt;
         if (probed)
             readable.push_back(*probed);
-        else if (run.status > 1 || input.file.extension() == ".mp4") // killed, not installed, or no segment
-            co_return concat_failure(run);
+        else if (run.status > 1 || ran_out_of_resources(run) || input.file.extension() == ".mp4")
+            co_return concat_failure(run); // no segment is at fault
         else if (input.part.begins == 0)
-            ++out.skipped;
+            ++unreadable;
     }
-    const auto list = stem.parent_path() / "list.txt";
-    std::string listed;
-    for (const auto& input : readable) {
-        const auto lead = choose_output_format(readable);
-        const auto name = fmt::format("part{}.ts", &input - readable.data());
-        const auto run =
-            co_await run_ffmpeg_command(normalize_command(input, lead, stem.parent_path() / name));
-        if (run.is_ok() && !ran_out_of_disk(run)) {
-            listed += "file " + name + "\n";
-            out.encoded += matches_video_format(input, lead) ? 0 : 1;
-        }
-        else if (skips_failures && !was_killed(run) && !ran_out_of_disk(run) &&
-                 input.file.extension() != ".mp4")
-            ++out.skipped;
-        else
-            co_return concat_failure(run);
+    if (readable.empty())
+        co_return concat_result{"nothing", "", 0, unreadable};
+    auto attempt = co_await join_and_check(readable, stem, skips_failures);
+    if (attempt.has_failed_check && attempt.result.encoded + attempt.result.skipped < std::ssize(readable)) {
+        for (auto& input : readable)
+            input.can_copy_video = false;
+        attempt = co_await join_and_check(readable, stem, skips_failures);
     }
-    if (listed.empty()) {
-        out.problem = "nothing";
-        co_return out;
-    }
-    if (!(std::ofstream(list) << listed << std::flush)) {
-        out.problem = "no_room";
-        co_return out;
-    }
-    const auto run = co_await run_ffmpeg_command(concat_command(list, stem.string()));
-    out.seconds = playlist_seconds(stem.string() + ".m3u8");
-    if (!run.is_ok() || ran_out_of_disk(run) || out.seconds == 0)
-        co_return concat_failure(run);
-    co_return out;
+    attempt.result.skipped += unreadable;
+    co_return attempt.result;
 }
 
 } // namespace coursegate::stage

@@ -2,7 +2,7 @@
 // The MP4 is both what the player reads and what the author downloads.
 #pragma once
 
-#include "domain/recording/segments.hpp"
+#include "domain/recording/flv_summary.hpp"
 
 #include "coursegate/async/task.hpp"
 
@@ -17,6 +17,7 @@ struct concat_input
     std::filesystem::path file; // a segment (.flv), or an earlier recording (.mp4)
     time_span part;             // in seconds from the file's start; it begins at the next keyframe
     std::uintmax_t bytes = 0;
+    flv_summary summary{}; // of a segment
 };
 
 struct concat_result
@@ -31,6 +32,9 @@ struct concat_result
 // Writes `<stem>.mp4` and `<stem>.m3u8`, and work files beside them; changes no input. The largest input sets size and
 // sound, and only inputs that differ from it are encoded. A segment that ffprobe can't read is skipped. A segment that
 // ffmpeg fails on ends the concatenation, as the cause may pass, unless `skips_failures`.
+//
+// Success means that the inputs may be deleted: the result is as long as their video, and each of its keyframes decodes
+// in one format that browsers play. If copying does not achieve that, all video is encoded.
 async::task<concat_result> concat_segments(
     std::vector<concat_input> inputs, std::filesystem::path stem, bool skips_failures);
 

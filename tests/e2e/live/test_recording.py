@@ -8,6 +8,8 @@ import time
 import urllib.error
 import urllib.request
 
+import pytest
+
 from support.box_office import SELLER, add_person, buy, seller
 from support.recordings import await_recording, frame_colours, download, recording_files, segment_files, recording_of
 from support.stage import add_live_show, go_live, token_of
@@ -22,8 +24,8 @@ NAMES = {
 }
 
 
-def encode_video(*scenes, size="320x180", has_sound=True):
-    """An FLV of (colour, seconds), with 10 frames and one keyframe a second."""
+def encode_video(*scenes, size="320x180", has_sound=True, more=""):
+    """An FLV of (colour, seconds), with 10 frames and one keyframe a second. `more` has further options."""
     graph = "".join(f"color={colour}:{size}:10:{seconds}[s{n}];" for n, (colour, seconds) in enumerate(scenes))
     graph += "".join(f"[s{n}]" for n in range(len(scenes))) + f"concat={len(scenes)}"
     sound = ["-f", "lavfi", "-i", f"sine=d={sum(seconds for _, seconds in scenes)}"] if has_sound else []
@@ -47,6 +49,7 @@ def encode_video(*scenes, size="320x180", has_sound=True):
             "0",
             "-c:a",
             "aac",
+            *more.split(),
             "-f",
             "flv",
             "pipe:1",
@@ -230,3 +233,73 @@ def test_recording_is_joined_watched_put_into_a_lesson_and_deleted(school):
     expire(school, show, holder)
     await_recording(school, show, upload="done", boom_media=code)
     assert world.calls("boomstream", "/api/media/upload") == 1
+
+
+def one_connection(offset=2.1, more="", seconds=2, **changes):
+    """Red, and then blue after a new codec configuration."""
+    file_header = 13
+    second = encode_video(("blue", seconds), more=f"-output_ts_offset {offset} {more}", **changes)
+    return encode_video(("red", seconds)) + second[file_header:]
+
+
+def without_second_configuration(flv):
+    """Turns the second H.264 configuration into a tag of unknown type, so that only the keyframes announce a change."""
+    at = flv.rindex(b"\x17\0\0\0\0\1") - 11
+    return flv[:at] + b"\x1f" + flv[at + 1 :]
+
+
+def record(school, segments):
+    show, then = add_live_show(school), int(time.time()) - 200
+    set_stream_state(school, show, "live", then)
+    for number, content in enumerate(segments):
+        write_segment(school, show, then + 20 * number, 10, content)
+    set_stream_state(school, show, "over", then + 60)
+    return show
+
+
+def frame_formats(video):
+    listing = "ffprobe -v error -of default=nw=1:nk=1 -show_entries frame=width,height,pix_fmt,channels pipe:0"
+    run = subprocess.run(listing.split(), input=video, capture_output=True, check=True)
+    assert not run.stderr
+    return set(run.stdout.decode().split())
+
+
+FORMAT_CHANGES = {  # the segments; how many are encoded; the width, height and channels of the recording
+    "turned phone": (lambda: [one_connection(size="180x320")], 1, "320 180 1"),
+    "repeated configuration": (lambda: [one_connection()], 0, "320 180 1"),
+    "other profile": (lambda: [one_connection(more="-preset fast")], 1, "320 180 1"),
+    "other microphone": (lambda: [one_connection(more="-ar 48000 -ac 2")], 0, "320 180 2"),
+    "resized window": (
+        lambda: [without_second_configuration(one_connection(size="160x160", more="-x264-params repeat-headers=1"))],
+        1,
+        "320 180 1",
+    ),
+    "4:4:4 and 5.1": (lambda: [encode_video(("red", 2), ("blue", 2), more="-pix_fmt yuv444p -ac 6")], 1, "320 180 2"),
+    "huge and tiny": (
+        lambda: [encode_video(("red", 2), size="4096x4096"), encode_video(("blue", 2), size="64x64")],
+        2,
+        "1080 1080 1",
+    ),
+}
+
+
+@pytest.mark.parametrize(
+    "change",
+    [pytest.param(name, marks=() if name == "turned phone" else pytest.mark.long("live")) for name in FORMAT_CHANGES],
+)
+def test_whole_recording_plays_in_one_format(school, change):
+    segments, encoded, numbers = FORMAT_CHANGES[change]
+    show = record(school, segments())
+    created = await_recording(school, show, state="ready")
+    assert (created["seconds"], created["encoded"]) == (4, encoded)
+    video = download(seller(school), show)
+    assert [colour for colour, _ in scenes_of(video)] == ["red", "blue"]
+    assert frame_formats(video) == {"yuv420p", *numbers.split()}
+
+
+def test_segments_stay_if_the_recording_lacks_video(school):
+    """The encoder's clock starts again, and ffmpeg drops the second half without an error."""
+    show = record(school, [one_connection(offset=0, seconds=5)])
+    await_recording(school, show, state="failed", problem="broken")
+    assert len(segment_files(school, show)) == 1
+    school.world.gateway("DELETE", f"/v1/streams/{show['show_id']}/recording")

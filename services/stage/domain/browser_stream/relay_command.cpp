@@ -10,7 +10,7 @@ std::vector<std::string> relay_command(
     const std::string& input, std::string_view video, const std::string& target)
 {
     const auto line = "ffmpeg -nostdin -loglevel error -codec_whitelist h264,vp8,vp9,opus,aac "
-                      "-max_pixels 9000000 -threads 1 " +
+                      "-max_pixels 9000000 -threads 1 -filter_threads 1 " +
                       input + " -map 0:v:0 -map 0:a:0? " + std::string(video) +
                       " -c:a aac -b:a 128k -ar 48000 -ac 2 -af aresample=async=1 -max_interleave_delta 500000"
                       " -flush_packets 1 -flvflags no_duration_filesize -rw_timeout 15000000"

@@ -75,7 +75,8 @@ private:
         auto fetch = [&](db::transaction& tx) { return pop_pending_chunks(tx, take.take_id); };
         auto lose = [&](db::transaction& tx) { mark_ingest_session_lost(tx, take.take_id); };
         const auto target = co_await ctx_.db.transact(find_target);
-        child_process ffmpeg{browser_relay_command(take.container, take.is_h264, target)};
+        // After 12 hours the page starts a new session, as after any interruption.
+        child_process ffmpeg{browser_relay_command(take.container, take.is_h264, target), {.time = 12h}};
         while (!loop_.is_stopping() && !ffmpeg.has_ended()) {
             const auto chunks = co_await ctx_.db.transact(fetch);
             const bool is_written = co_await ffmpeg.write(chunks.bytes, 5s);

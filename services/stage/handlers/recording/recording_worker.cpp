@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fstream>
 #include <map>
 #include <memory>
 #include <set>
@@ -152,8 +153,8 @@ async::task<void> recorder::delete_stale_files()
 }
 
 // A crash before the last COMMIT leaves the row `joining`, and the segments and the earlier version as they were: the
-// next holder of the lock deletes the work files and begins again. The new files are on the disk before that COMMIT.
-// No page names the playlist while the row is not `ready`.
+// next holder of the lock deletes the work files and begins again. The new files are checked and on the disk before
+// that COMMIT. No page names the playlist while the row is not `ready`.
 async::task<void> recorder::assemble_recording()
 {
     co_await delete_stale_files();
@@ -172,8 +173,14 @@ async::task<void> recorder::assemble_recording()
         }
         for (const auto& segment : list_recorded_segments(dir_))
             if (segment.show_id == taken->show_id)
-                for (const auto& part : spans_to_keep(segment, taken->times))
-                    inputs.push_back({segment.file, part, segment.bytes});
+                for (const auto& part : spans_to_keep(segment, taken->times)) {
+                    const auto scan = [file = segment.file, part] {
+                        std::ifstream flv(file, std::ios::binary);
+                        return summarize_flv(flv, part);
+                    };
+                    const auto summary = co_await files_->run(scan);
+                    inputs.push_back({segment.file, part, segment.bytes, summary});
+                }
         std::filesystem::create_directories(folder);
         made = co_await concat_segments(std::move(inputs), stem, taken->tries > 3);
         const auto flush = [stem] {
@@ -226,7 +233,7 @@ async::task<void> recorder::upload_to_boomstream()
             "=https,http", "--speed-limit", "1", "--speed-time", "600", "--output", "/dev/null", "--header",
             "Expect:", "--form", ctx_.settings.upload_field + "=@\"" + file.string() + "\";type=video/mp4",
             "--url", taken->upload_url};
-        const auto run = co_await run_process(std::move(line), std::chrono::hours(12));
+        const auto run = co_await run_process(std::move(line), {.time = std::chrono::hours(12)});
         if (!run.is_ok())
             log::warning("could not upload a recording to Boomstream",
                 {{"show_id", base::to_string(taken->show_id)}, {"curl_exit_code", run.status}});
