@@ -1,5 +1,4 @@
-# Both read with limits, and are looked after with Debian's security updates.
-pkg_check_modules(turbojpeg REQUIRED IMPORTED_TARGET libturbojpeg)
-pkg_check_modules(png REQUIRED IMPORTED_TARGET libpng16)
+# These read untrusted files, and are looked after with Debian's security updates.
+pkg_check_modules(image_formats REQUIRED IMPORTED_TARGET libjpeg libpng16 libwebp libwebpdemux libexif lcms2)
 find_library(qrencode qrencode REQUIRED)
-coursegate_lib(images PUBLIC coursegate_base PRIVATE PkgConfig::turbojpeg PkgConfig::png ${qrencode})
+coursegate_lib(images PUBLIC coursegate_base PRIVATE PkgConfig::image_formats ${qrencode} TEST ZLIB::ZLIB)

@@ -95,6 +95,7 @@
 #include "handlers/student/watch_progress.hpp"
 #include "integrations.hpp"
 
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/role.hpp"
 
 #include <nlohmann/json.hpp>
@@ -305,7 +306,7 @@ std::vector<http::route> routes(gateway& g)
 
         // Branding
         {"GET", "/v1/school", admin(branding_route)},
-        {"PUT", "/v1/school", admin(put_branding_route), table_limit},
+        {"PUT", "/v1/school", admin(put_branding_route), site::image_body_limit},
 
         // Reports
         {"GET", "/v1/grants", tools(read, access_level::any_staff, right::students, list_grants_route)},
@@ -454,7 +455,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/students/{id}/site/{course_id}/{lesson_id}",
             with_staff_auth(g, right::students, lesson_as_student_page)},
         {"GET", "/admin/school", with_role_auth(g, {role::admin}, branding_page)},
-        {"POST", "/admin/school", with_role_auth(g, {role::admin}, branding_form), table_limit},
+        {"POST", "/admin/school", with_role_auth(g, {role::admin}, branding_form), site::image_body_limit},
         {"GET", "/admin/trouble", with_staff_auth(g, right::students, health_page)},
         {"GET", "/admin/trouble/failures", with_staff_auth(g, right::students, failures_page)},
         {"POST", "/admin/trouble/failures", with_staff_auth(g, right::students, retry_failed_grants_form)},

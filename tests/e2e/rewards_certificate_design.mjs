@@ -64,7 +64,10 @@ try {
   await page.getByText('Сохранён, но выключен').waitFor();
   await page.getByText('Изменения сохранены').waitFor();
   await page.getByText('Изображение подписи').click();
-  await page.locator('#picture').setInputFiles(await drawSignature(page));
+  // The browser shrinks a large file before it is sent.
+  const signature = await drawSignature(page);
+  await page.locator('#picture').setInputFiles({ ...signature, buffer: Buffer.concat([signature.buffer], 4_000_000) });
+  await page.waitForFunction(() => document.querySelector('#picture').files[0].size < 100_000);
   await page.getByRole('button', { name: 'Загрузить подпись' }).click();
   await page.waitForFunction(() => document.querySelector('.paper-signature')?.naturalWidth > 0);
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Образец в PDF' }).click()]);

@@ -13,6 +13,9 @@ namespace {
 constexpr std::string_view type = "multipart/form-data";
 constexpr std::string_view line_end = "\r\n";
 constexpr std::size_t max_boundary_length = 70; // RFC 2046 5.1.1
+// A route's large body limit is for files. Headers and texts cost far more for each byte.
+constexpr std::size_t max_part_header_bytes = 8 << 10;
+constexpr std::size_t max_form_text_bytes = 6 << 20;
 
 request_error malformed_multipart_error(const char* what)
 {
@@ -99,6 +102,8 @@ multipart multipart::parse(std::string_view content_type, std::string_view body)
         const auto head_end = body.find("\r\n\r\n");
         if (end == body.npos || head_end == body.npos || head_end > end)
             throw malformed_multipart_error("unterminated part");
+        if (head_end > max_part_header_bytes)
+            throw malformed_multipart_error("the header of a part is too long");
         const auto head = body.substr(0, head_end);
         const auto disposition = find_disposition(head.substr(std::min(line_end.size(), head.size())));
         const auto name = parse_part_name(disposition);
@@ -133,6 +138,9 @@ std::string multipart::text(const std::string& name) const
     if (found == parts_.end())
         throw request_error(error_kind::invalid, slug::missing_field, "This field is required.", name);
     const auto content = found->second.content;
+    text_bytes_ += content.size();
+    if (text_bytes_ > max_form_text_bytes)
+        throw invalid(name, "The form has too much text.");
     if (!is_utf8(content) || content.find('\0') != std::string_view::npos)
         throw invalid(name, "Must be valid UTF-8 text.");
     return std::string(content);

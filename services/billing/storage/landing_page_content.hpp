@@ -57,7 +57,7 @@ landing_content load_landing_content(db::transaction& tx, const base::uuid& prod
 // Throws `request_error` naming "trailer", "teacher", "teacher_about" or "questions".
 void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const landing_texts& params);
 
-// `kind`: "cover" or "face". `jpeg` is stored as it is, so it must come from images::reencode_as_jpeg; an empty `jpeg`
+// `kind`: "cover" or "face". `jpeg` is stored as it is, so it must come from site::reencode_image; an empty `jpeg`
 // removes the image. Throws `request_error` naming `kind`.
 void save_product_image(
     db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view jpeg);

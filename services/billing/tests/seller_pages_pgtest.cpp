@@ -533,7 +533,7 @@ TEST_CASE("an uploaded image is re-encoded as JPEG, and a broken one changes not
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYGAAAAAEAAH2FzhVAAAAAElFTkSuQmCC")
                          .value();
     CHECK(uploads(s.egor, "cover", dot).status >= 403);
-    CHECK_THAT(uploads(s.author, "cover", "<svg>").text, Catch::Contains("Select a JPEG or PNG"));
+    CHECK_THAT(uploads(s.author, "cover", "<svg>").text, Catch::Contains("SVG files are not supported"));
     CHECK(stored().empty());
     CHECK(uploads(s.author, "cover", dot).status == 303);
     CHECK(stored() == "ffd8");

@@ -137,7 +137,7 @@ TEST_CASE("every page has the school's name, logo and color, with readable contr
     };
     const auto refused = send("#ffd166", "<svg>");
     CHECK(refused.status == 422);
-    CHECK(refused.contains("not a valid PNG or JPEG"));
+    CHECK(refused.contains("SVG files are not supported"));
     CHECK(send("#ffd166", red_square()).status == 303);
     CHECK(c.g.last_audit().at("/what") == "school.change");
 

@@ -52,14 +52,14 @@ TEST_CASE("every route has a body limit, enforced before authentication")
 {
     running_gateway g;
     browser anonymous(g);
-    // Routes that accept tables, lists or an image. When adding one, explain here why 16 KB are not enough.
+    // Routes that accept tables or lists. When adding one, explain here why 16 KB are not enough.
     const std::set<std::string> large{"POST /v1/users/{id}/lessons", "POST /v1/imports",
         "PUT /v1/courses/{course_id}/lessons/{lesson_id}/media", "PUT /v1/courses/{course_id}/media",
         "POST /v1/courses/{course_id}/media", "POST /v1/courses/{course_id}/left",
         "POST /admin/students/import", "POST /admin/students/{id}/lessons",
         "POST /admin/courses/{course_id}/left", "POST /admin/courses/{course_id}/media",
-        "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson",
-        "PUT /v1/school", "POST /admin/school"};
+        "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson"};
+    const std::set<std::string> with_image{"PUT /v1/school", "POST /admin/school"};
     // A question or an answer may have 2,000 characters. An escaped character takes up to 12 bytes, so a valid
     // text can need 24,000 bytes, and 16 KB would refuse it.
     const std::set<std::string> long_texts{"POST /help/ask", "POST /help/questions/{id}",
@@ -74,9 +74,14 @@ TEST_CASE("every route has a body limit, enforced before authentication")
         const bool is_long_text = long_texts.contains(name);
         seen += is_large || is_long_text;
         CHECK(r.body_limit > 0);
-        CHECK(r.body_limit <= (is_large ? 1024u : is_long_text ? 32u : 16u) * 1024u);
-        const auto page =
-            anonymous.send(r.method, fill_path_params(r.pattern), std::string(r.body_limit + 1, 'a'));
+        CHECK(r.body_limit <= (with_image.contains(name) ? 32u * 1024u
+                                  : is_large             ? 1024u
+                                  : is_long_text         ? 32u
+                                                         : 16u) *
+                                  1024u);
+        // The server does not drain 32 MB from a stranger, and this client reads no response before it has sent all.
+        const auto bytes = std::min<std::size_t>(r.body_limit, 1 << 20) + 1;
+        const auto page = anonymous.send(r.method, fill_path_params(r.pattern), std::string(bytes, 'a'));
         CHECK(page.status == 413);
     }
     CHECK(seen == large.size() + long_texts.size());

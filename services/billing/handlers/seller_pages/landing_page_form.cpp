@@ -6,9 +6,8 @@
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "storage/provider_account_rows.hpp"
 
-#include "coursegate/async/thread_pool.hpp"
-#include "coursegate/images/image_reencoding.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/request_reader.hpp"
 
@@ -19,24 +18,8 @@
 namespace coursegate::billing {
 namespace {
 
-const std::string image_kinds[]{"cover", "face"};
-constexpr images::limits cover_limits{1280, 720, 120 * 1024};
-constexpr images::limits portrait_limits{256, 256, 20 * 1024};
-
-// Re-encodes `file` as a small JPEG, so that only its pixels are kept. Runs on a separate thread: neither the loop nor
-// a database connection waits. Throws `request_error` naming `kind`, or async::busy.
-async::task<std::string> reencode_photo(std::string kind, std::string file)
-{
-    static const async::thread_pool_settings one{"pictures", 1, 8, true};
-    static async::thread_pool thread(one);
-    auto work = [file = std::move(file), limits = kind == "face" ? portrait_limits : cover_limits] {
-        return images::reencode_as_jpeg(file, limits);
-    };
-    const auto jpeg = co_await thread.run(std::move(work));
-    if (!jpeg.has_value())
-        throw validation_error(kind, texts::say("Select a JPEG or PNG image of up to 16 megapixels."));
-    co_return *jpeg;
-}
+constexpr site::image_field landing_images[]{
+    {"cover", {1280, 720, 120 * 1024}}, {"face", {256, 256, 20 * 1024}}};
 
 product load_landing_product(db::transaction& tx, const visitor& who, const base::uuid& product_id)
 {
@@ -61,12 +44,10 @@ async::task<void> save_landing_page(const context& ctx, const visitor& who, cons
     auto check = [&](db::transaction& tx) { load_landing_product(tx, who, id); };
     co_await ctx.db.snapshot(check);            // nothing is decoded for somebody else's product
     std::map<std::string, std::string> uploads; // by kind; empty: remove it
-    for (const auto& name : image_kinds) {
-        const std::string file(f.content(name));
-        if (!file.empty()) {
-            const auto jpeg = co_await reencode_photo(name, file);
-            uploads[name] = jpeg;
-        }
+    for (const auto& field : landing_images) {
+        const std::string name = field.name;
+        if (const auto file = f.content(name); !file.empty())
+            uploads[name] = co_await site::reencode_image(who.user_id, field, std::string(file));
         else if (!f.content("remove-" + name).empty())
             uploads[name] = "";
     }

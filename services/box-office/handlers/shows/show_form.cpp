@@ -184,8 +184,8 @@ async::task<http::response> handle_save_show(const context& ctx, http::request& 
         desired.details.show_id = show_id;
         site::require_can_edit(
             who, desired.details.course_id); // nothing is decoded for somebody else's course
-        if (const std::string file(form.content("poster")); !file.empty())
-            desired.poster = co_await reencode_poster(file);
+        if (const auto file = form.content("poster"); !file.empty())
+            desired.poster = co_await site::reencode_image(who.user_id, poster_field, std::string(file));
         else if (!form.content("remove_poster").empty())
             desired.poster = "";
         auto save = [&](db::transaction& tx) {

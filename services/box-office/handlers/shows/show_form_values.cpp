@@ -1,8 +1,6 @@
 #include "handlers/shows/show_form_values.hpp"
 
-#include "coursegate/async/thread_pool.hpp"
 #include "coursegate/base/text.hpp"
-#include "coursegate/images/image_reencoding.hpp"
 #include "coursegate/input/number.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -137,17 +135,6 @@ show_input parse_show_form(const show_form_values& entered, std::vector<std::siz
         rows.push_back(row);
     }
     return out;
-}
-
-async::task<std::string> reencode_poster(std::string file)
-{
-    static const async::thread_pool_settings one{"pictures", 1, 8, true};
-    static async::thread_pool thread(one);
-    auto work = [file = std::move(file)] { return images::reencode_as_jpeg(file, {1280, 1280, 160 * 1024}); };
-    const auto jpeg = co_await thread.run(std::move(work));
-    if (!jpeg.has_value())
-        throw site::validation_error("poster", say("Select a JPEG or PNG image of up to 16 megapixels."));
-    co_return *jpeg;
 }
 
 } // namespace coursegate::box_office

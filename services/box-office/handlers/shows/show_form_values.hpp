@@ -3,7 +3,7 @@
 
 #include "storage/shows/show_editing.hpp"
 
-#include "coursegate/async/task.hpp"
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/time_input.hpp"
 
@@ -46,8 +46,6 @@ show_form_values to_form_values(const show& s, const std::vector<ticket_type>& k
 // naming the input.
 show_input parse_show_form(const show_form_values& entered, std::vector<std::size_t>& rows);
 
-// Re-encodes `file` as a JPEG on a thread of its own, so that only its pixels are kept. Throws request_error naming
-// "poster", or async::busy.
-async::task<std::string> reencode_poster(std::string file);
+inline constexpr site::image_field poster_field{"poster", {1280, 1280, 160 * 1024}};
 
 } // namespace coursegate::box_office

@@ -12,6 +12,7 @@ namespace coursegate::publisher {
 namespace {
 
 constexpr images::limits poster_size{1280, 720, 300 * 1024};
+constexpr images::limits uncropped_size{1600, 1600}; // no stored background is larger
 constexpr double poster_margin = 64, poster_gap = 16;
 constexpr double column_width = poster_size.width - 2 * poster_margin;
 constexpr pdf::colour poster_dark = 0x0c1a35, poster_blue = 0x1a56c4;
@@ -65,7 +66,7 @@ std::string draw_poster(
 
     page.fill_box(whole, poster_blue);
     double y = (whole.height - height) / 2;
-    if (const auto background = images::decode(image, poster_size); background.has_value()) {
+    if (const auto background = images::decode(image, uncropped_size); background.has_value()) {
         y = whole.height - poster_margin - height;
         page.draw_cover_image(whole, background->rgba, background->width);
         // At this opacity the palest letters have a contrast of 4.5 on a white image.

@@ -9,6 +9,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -126,12 +127,7 @@ async::task<void> update_background(
     if (!file.empty()) {
         auto check = [&](db::transaction& tx) { lock_editable_post(tx, who, post_id); };
         co_await ctx.db.transact(check); // nothing is decoded for somebody else's post
-        auto shrink = [file = std::move(file)] { return images::reencode_as_jpeg(file, image_limits); };
-        const auto photo = co_await poster_thread().run(std::move(shrink));
-        if (!photo.has_value())
-            throw site::validation_error(
-                "picture", say("Select a JPEG or PNG image of up to 16 megapixels."));
-        jpeg = *photo;
+        jpeg = co_await site::reencode_image(who.user_id, {"picture", image_limits}, std::move(file));
     }
     auto save = [&](db::transaction& tx) {
         const auto before = lock_editable_post(tx, who, post_id);
@@ -154,8 +150,7 @@ async::task<http::response> handle_background_form(
         const bool removes = !form.content("remove").empty();
         std::string file(removes ? "" : form.content("picture"));
         if (file.empty() && !removes)
-            throw site::validation_error(
-                "picture", say("Select a JPEG or PNG image of up to 16 megapixels."));
+            throw site::validation_error("picture", say("Select a JPEG, PNG or WebP image."));
         co_await update_background(ctx, who, who.as_actor(request), post_id, std::move(file));
     };
     auto error = co_await site::catch_form_error_text(ctx.pages, who, work());
@@ -167,12 +162,12 @@ async::task<http::response> handle_background_form(
 async::task<http::response> put_background_route(
     const context& ctx, http::request& request, const visitor& who)
 {
-    site::body_reader body(request);
-    const auto file = base::from_base64(body.text("picture"));
+    auto [body, file] = co_await site::read_image_body(who.user_id, request, "picture");
     body.reject_unread_fields();
-    if (!file.has_value() || file->empty())
-        throw site::invalid("picture", "Must be a base64-encoded JPEG or PNG.");
-    co_await update_background(ctx, who, who.as_actor(request), site::path_uuid(request, "id"), *file);
+    if (!file || file->empty())
+        throw site::invalid("picture", "Must be a Base64-encoded JPEG, PNG or WebP image.");
+    co_await update_background(
+        ctx, who, who.as_actor(request), site::path_uuid(request, "id"), std::move(*file));
     co_return http::response::text(204, "");
 }
 

@@ -5,8 +5,8 @@
 #include "storage/certificates/eligibility_queries.hpp"
 #include "storage/certificates/staff_holder_queries.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -98,12 +98,11 @@ async::task<http::response> put_signature_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    site::body_reader body(request);
-    const auto file = base::from_base64(body.text("picture"));
+    auto [body, file] = co_await site::read_image_body(who.user_id, request, "picture");
+    if (!file || file->empty())
+        file = body.text("picture"); // only "" removes the signature; a missing field or null is an error
     body.reject_unread_fields();
-    if (!file.has_value())
-        throw site::invalid("picture", "Must be Base64-encoded.");
-    co_await update_signature_image(ctx, who, who.as_actor(request), id, *file);
+    co_await update_signature_image(ctx, who, who.as_actor(request), id, std::move(*file));
     const site::stored_response done{204, ""};
     co_return site::to_response(done);
 }

@@ -3,12 +3,10 @@
 #include "domain/errors.hpp"
 #include "domain/operations/accent_color.hpp"
 #include "handlers/middleware/staff_auth.hpp"
-#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "storage/operations/branding.hpp"
 #include "storage/sign_in/product_offers.hpp"
 
-#include "coursegate/base/encoding.hpp"
-#include "coursegate/images/image_reencoding.hpp"
+#include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -28,7 +26,8 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::string_view default_accent = "#1a56c4"; // site.css's default: choosing it stores no color
-constexpr images::limits logo_limits{256, 256, 100 * 1024};
+constexpr site::image_field logo_field{"mark", {256, 256, 100 * 1024}, images::encode_png};
+constexpr base::uuid any_admin{}; // administrators and the admin token share one turn for uploads
 
 std::string logo_path(const school_branding& s)
 {
@@ -82,20 +81,7 @@ std::string validate_accent(const std::string& text)
     return out == default_accent ? std::string() : out;
 }
 
-// Re-encodes the image as a small PNG that holds nothing but the image.
-std::string reencode_logo(std::string_view file)
-{
-    const auto image = images::decode(file, logo_limits);
-    if (image.has_value())
-        return images::encode_png(*image, logo_limits);
-    if (image.error().code == images::errc::too_large)
-        throw invalid("mark", input::error_message{std::string(
-                                  say("{field}: this image is too large. Upload a smaller one."))});
-    throw invalid("mark",
-        input::error_message{std::string(say("{field}: this file is not a valid PNG or JPEG image."))});
-}
-
-branding_input parse_branding_form(const http::request& request)
+async::task<branding_input> parse_branding_form(const http::request& request)
 {
     const auto type = request.headers.get("Content-Type").value_or("");
     const auto f = multipart::parse(type, request.body);
@@ -103,10 +89,10 @@ branding_input parse_branding_form(const http::request& request)
     out.name = validate_line(f.text("name"), "name", 60);
     out.accent = validate_accent(f.text("accent"));
     if (const auto file = f.content("mark"); !file.empty())
-        out.logo = reencode_logo(file);
+        out.logo = co_await site::reencode_image(any_admin, logo_field, std::string(file));
     else if (!f.content("no_mark").empty())
         out.logo = "";
-    return out;
+    co_return out;
 }
 
 nlohmann::json branding_json(const school_branding& s)
@@ -149,9 +135,8 @@ async::task<http::response> branding_form(gateway& g, http::request& request, co
 {
     std::string error;
     branding_input params;
-    auto read = [&] { return parse_branding_form(request); };
     try {
-        params = co_await g.user_limits.parse_body(request, read);
+        params = co_await parse_branding_form(request);
     }
     catch (const request_error& rejection) {
         if (rejection.field().empty())
@@ -178,23 +163,17 @@ async::task<http::response> branding_route(gateway& g, api_call& c)
 
 async::task<http::response> put_branding_route(gateway& g, api_call& c)
 {
-    auto parse = [&] { return body_reader(c.request); };
-    auto body = co_await g.user_limits.parse_body(c.request, parse);
+    auto [body, file] = co_await site::read_image_body(any_admin, c.request, logo_field.name);
     const auto text = [&](const char* name) {
         return body.nullable_text(name).value_or(std::nullopt).value_or("");
     };
     branding_input params;
     params.name = validate_line(text("name"), "name", 60);
     params.accent = validate_accent(text("accent"));
-    const auto mark = body.nullable_text("mark");
     body.reject_unread_fields();
-    if (mark) {
-        const auto file = base::from_base64(mark->value_or(""));
-        if (!file.has_value())
-            throw invalid("mark", "The image must be a base64-encoded PNG or JPEG.");
-        auto shrink = [&] { return file->empty() ? std::string() : reencode_logo(*file); };
-        params.logo = co_await g.user_limits.parse_body(c.request, shrink);
-    }
+    if (file && !file->empty())
+        file = co_await site::reencode_image(any_admin, logo_field, std::move(*file));
+    params.logo = std::move(file);
     school_branding now;
     auto work = [&](db::transaction& tx) {
         save_branding(tx, c.by, params);

@@ -1,5 +1,5 @@
 // Shrinks and sanitizes untrusted images: decodes them within limits and re-encodes them, so that only the
-// pixels of the file survive. Pure functions that take up to about 100 ms: don't call them on a thread that
+// pixels of the file survive. Pure functions that take up to a few seconds: don't call them on a thread that
 // other work waits for.
 #pragma once
 
@@ -15,14 +15,16 @@ namespace coursegate::images {
 
 enum class errc
 {
-    unknown_kind = 1, // neither a JPEG nor a PNG
-    too_large,        // more than `max_pixels`
-    broken,           // it can't be decoded
+    unknown_kind = 1, // not a JPEG, PNG or still WebP
+    too_large,        // more than `max_pixels` or `max_side`
+    broken,           // damaged or incomplete
+    unusual_jpeg,     // arithmetic or lossless coding, 12 bits, or too many scans for its size
 };
 const std::error_category& images_category() noexcept;
 std::error_code make_error_code(errc e) noexcept;
 
-inline constexpr std::int64_t max_pixels = 16 * 1024 * 1024;
+inline constexpr std::int64_t max_pixels = 50'500'000; // a "50 megapixel" sensor has 8192 × 6144
+inline constexpr int max_side = 65'500;
 
 // Rows from the top, four bytes a pixel: red, green, blue and alpha (opacity).
 struct bitmap
@@ -41,8 +43,11 @@ struct limits
 };
 inline constexpr limits poster_limits{640, 360, 40 * 1024};
 
-// Errors: every errc. A large JPEG is scaled to a half, a quarter or an eighth, but not below `wanted`.
+// Returns the image upright, in sRGB, and scaled down to fit `wanted`. Errors: every errc.
 base::result<bitmap> decode(std::string_view file, const limits& wanted);
+
+// The name of a well-known format that decode() refuses, such as "HEIC". Empty for any other file.
+std::string_view unsupported_format_of(std::string_view file);
 
 bitmap scale_down(const bitmap& from, int width, int height); // keeps its proportions
 

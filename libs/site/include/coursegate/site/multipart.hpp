@@ -36,6 +36,7 @@ private:
         std::string file_name;
     };
     std::map<std::string, part> parts_;
+    mutable std::size_t text_bytes_ = 0; // how much text() has returned
 };
 
 } // namespace coursegate::site

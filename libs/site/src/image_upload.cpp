@@ -1,0 +1,147 @@
+#include "coursegate/site/image_upload.hpp"
+
+#include "coursegate/async/thread_pool.hpp"
+#include "coursegate/async/wait_queue.hpp"
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <boost/asio/execution_context.hpp>
+#include <boost/asio/query.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace coursegate::site {
+namespace {
+
+constexpr std::chrono::seconds upload_turn_timeout{15};
+
+// The uploads of one user.
+struct upload_queue
+{
+    bool is_taken = false;
+    async::wait_queue waiting;
+};
+
+async::wait_queue::grant begin_upload_turn(const std::shared_ptr<upload_queue>& queue)
+{
+    queue->is_taken = true;
+    const auto pass_on = [queue](void*) {
+        queue->is_taken = false;
+        if (!queue->waiting.empty())
+            queue->waiting.wake_first(begin_upload_turn(queue));
+    };
+    return {queue.get(), pass_on};
+}
+
+// Belongs to the event loop, so that the thread ends before the loop that it reports to.
+struct upload_service final : boost::asio::execution_context::service
+{
+    static inline boost::asio::execution_context::id id;
+
+    explicit upload_service(boost::asio::execution_context& loop) : service(loop) {}
+    void shutdown() override { thread.reset(); }
+
+    std::shared_ptr<upload_queue> queue_of(const base::uuid& user_id)
+    {
+        std::erase_if(queues, [](const auto& one) { return one.second.expired(); });
+        auto queue = queues[user_id].lock();
+        if (!queue)
+            queues[user_id] = queue = std::make_shared<upload_queue>();
+        return queue;
+    }
+
+    std::map<base::uuid, std::weak_ptr<upload_queue>> queues;
+    std::unique_ptr<async::thread_pool> thread =
+        std::make_unique<async::thread_pool>(async::thread_pool_settings{"pictures", 1, 8, true});
+};
+
+template <class F>
+async::task<std::invoke_result_t<F&>> run_in_upload_turn(base::uuid user_id, F work)
+{
+    const auto executor = co_await async::this_executor();
+    auto& uploads = boost::asio::use_service<upload_service>(
+        boost::asio::query(executor, boost::asio::execution::context));
+    const auto queue = uploads.queue_of(user_id);
+    auto turn = queue->is_taken ? nullptr : begin_upload_turn(queue);
+    if (!turn)
+        turn = co_await queue->waiting.wait(executor, std::chrono::steady_clock::now() + upload_turn_timeout);
+    if (!turn)
+        throw async::busy("too many images from one user");
+    // Otherwise a user could queue more work by abandoning requests.
+    const auto is_awaited = std::make_shared<bool>();
+    auto unless_abandoned = [caller = std::weak_ptr(is_awaited), work = std::move(work)] {
+        if (caller.expired())
+            throw async::busy("the upload was abandoned");
+        return work();
+    };
+    co_return co_await uploads.thread->run(std::move(unless_abandoned));
+}
+
+request_error image_refusal(const char* field, std::error_code reason, std::string_view file)
+{
+    using texts::say;
+    if (reason == images::errc::too_large)
+        return validation_error(field,
+            say("The image has more than 50 megapixels, or a side of more than 65,500 pixels. Save a smaller copy."));
+    if (reason == images::errc::broken)
+        return validation_error(
+            field, say("The image file is damaged or incomplete. Save it again, or select another one."));
+    if (reason == images::errc::unusual_jpeg)
+        return validation_error(field,
+            say("This JPEG has an unusual encoding or too many progressive scans. Save it as a standard JPEG."));
+    if (const std::string format(images::unsupported_format_of(file)); !format.empty())
+        return validation_error(field,
+            say("{format} files are not supported. Save the image as JPEG or PNG."), {{"format", format}});
+    return validation_error(field, say("Select a JPEG, PNG or WebP image."));
+}
+
+// The large body limit is for the image alone: 32 MB of small JSON values would take a gigabyte.
+image_body parse_image_body(const http::request& request, const char* field)
+{
+    constexpr std::ptrdiff_t max_commas = 20'000;
+    constexpr std::size_t max_other_bytes = 4 << 20; // some encoders escape each "+" or "/" of the image
+    constexpr auto too_much = "The body has too much data besides the image.";
+    if (std::ranges::count(request.body, ',') > max_commas)
+        throw invalid({}, too_much);
+    image_body out{body_reader(request)};
+    const auto sent = out.fields.nullable_text(field);
+    const auto base64 = sent && *sent ? std::string_view(**sent) : std::string_view();
+    if (request.body.size() > base64.size() + max_other_bytes)
+        throw invalid({}, too_much);
+    auto file = base::from_base64(base64);
+    if (!file.has_value())
+        throw invalid(field, "Must be a Base64-encoded JPEG, PNG or WebP image.");
+    if (sent)
+        out.file = std::move(*file);
+    return out;
+}
+
+} // namespace
+
+async::task<std::string> reencode_image(base::uuid user_id, image_field field, std::string file)
+{
+    if (file.size() > max_image_file_bytes)
+        throw validation_error(field.name, texts::say("The image is larger than 25 MB."));
+    auto work = [field, file = std::move(file)] {
+        const auto image = images::decode(file, field.limits);
+        if (!image.has_value())
+            throw image_refusal(field.name, image.error().code, file);
+        return field.encode(*image, field.limits);
+    };
+    co_return co_await run_in_upload_turn(user_id, std::move(work));
+}
+
+async::task<image_body> read_image_body(base::uuid user_id, const http::request& request, const char* field)
+{
+    constexpr std::size_t max_inline_bytes = 64 << 10; // a request without an image waits for nobody
+    if (request.body.size() <= max_inline_bytes)
+        co_return parse_image_body(request, field);
+    const auto copy = std::make_shared<http::request>(); // the work may outlive the request
+    copy->body = request.body;
+    auto work = [copy, field] { return parse_image_body(*copy, field); };
+    co_return co_await run_in_upload_turn(user_id, std::move(work));
+}
+
+} // namespace coursegate::site

@@ -1,0 +1,48 @@
+#include "coursegate/async/task_group.hpp"
+#include "coursegate/site/image_upload.hpp"
+#include "coursegate/site/multipart.hpp"
+#include "coursegate/testkit/run.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate;
+
+TEST_CASE("a user's many images delay another user by one image")
+{
+    const auto dot = images::encode_png({1, 1, {0, 0, 0, 255}}, images::poster_limits);
+    const auto mallory = base::new_uuid();
+    std::string finished;
+    const auto upload = [&](char name) -> async::task<void> {
+        co_await site::reencode_image(
+            name == 'm' ? mallory : base::new_uuid(), {"poster", images::poster_limits}, dot);
+        finished += name;
+    };
+    boost::asio::io_context loop;
+    testkit::run(loop, [&]() -> async::task<void> {
+        async::task_group uploads(loop.get_executor());
+        for (const char name : std::string("mmmma"))
+            uploads.spawn("upload", [&upload, name] { return upload(name); });
+        co_await uploads.close(false);
+    });
+    CHECK(finished == "mammm");
+}
+
+TEST_CASE("the large body limit of an image route is for the image alone")
+{
+    const auto read = [](const std::string& other) {
+        http::request request;
+        request.body = R"({"poster": "YWJj", "other": )" + other + "}";
+        boost::asio::io_context loop;
+        return testkit::run(loop, [&] { return site::read_image_body({}, request, "poster"); }).file;
+    };
+    std::string values;
+    for (int i = 0; i < 30'000; ++i)
+        values += "{},";
+    CHECK(read(std::string(100'000, ' ') + "1") == "abc");
+    CHECK_THROWS_WITH(read("[" + values + "{}]"), Catch::Contains("too much data"));
+
+    const auto body =
+        "--x\r\nContent-Disposition: form-data; name=title\r\n\r\n" + std::string(7 << 20, 'a') + "\r\n--x--";
+    CHECK_THROWS_WITH(site::multipart::parse("multipart/form-data; boundary=x", body).text("title"),
+        Catch::Contains("too much text"));
+}
