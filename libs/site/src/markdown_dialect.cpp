@@ -65,6 +65,15 @@ bool are_literal_asterisks(char32_t before, char32_t after)
     return is_in_word || is_enclosed || is_in_path || is_keycap;
 }
 
+// For one asterisk that repeats what precedes it: ^.*, a.*b and 'a'*3. In "*Done.*" it is markup.
+bool is_repetition(const source_line& line, std::size_t at)
+{
+    if (line[at - 1] == U'.')
+        return is_among(line[at - 2], U" (^*/") || is_word_character(line[at + 1]);
+    return is_among(line[at - 1], U"'\"") && !is_among(line[at - 2], U" (") &&
+           is_word_character(line[at + 1]);
+}
+
 // A backslash escapes only what could be markup, so that paths and regular expressions keep theirs.
 bool is_escape(const source_line& line, std::size_t at)
 {
@@ -103,7 +112,8 @@ void append_masked_line(std::u32string& out, const source_line& line, bool keeps
         else if (line[at] == U'*') {
             while (line[at + length] == U'*' && line[at + length + 1] != U'\uFE0F')
                 ++length;
-            is_literal = are_literal_asterisks(line[at - 1], line[at + length]);
+            is_literal = are_literal_asterisks(line[at - 1], line[at + length]) ||
+                         (length == 1 && is_repetition(line, at));
         }
         else
             is_literal = at < line.start ? keeps_indentation : is_literal_at(line, at);

@@ -12,11 +12,11 @@ using namespace coursegate::site;
 
 TEST_CASE("what is not meant as markup arrives as it was written", "[markdown]")
 {
-    for (const std::string text :
-        {"__init__ and _private_", "print(2**3 + 4**2)", "a*b + c*d", "(a+b)**2 + x**(n)",
-            "f(*args, **kwargs)", "count(*), sum(*)", "'*' or '*'", "src/**/*.py and lib/**/*.js",
-            "/* a */ b /* c */", "2 * 3 * 4", R"(\\server\share \d+\.\d+ C:\)", R"(¯\_(ツ)_/¯)",
-            "handlers[0](event)", "[1]: source", "#tag @vera_py_", "*️⃣ or *️⃣", "{{1, 2}}"})
+    for (const std::string text : {"__init__ and _private_", "print(2**3 + 4**2)", "a*b + c*d",
+             "(a+b)**2 + x**(n)", "f(*args, **kwargs)", "count(*), sum(*)", "'*' or '*'",
+             "src/**/*.py and lib/**/*.js", "/* a */ b /* c */", "2 * 3 * 4",
+             R"(\\server\share \d+\.\d+ C:\)", R"(¯\_(ツ)_/¯)", "^.*foo.*$", "(.*) (.*)", "del *.*",
+             "'a'*3 + 3*'b'", "handlers[0](event)", "[1]: source", "#tag @vera_py_", "*️⃣ or *️⃣", "{{1, 2}}"})
     {
         CHECK(render_message(parse_message(text)).html == text);
         CHECK(markdown_to_html(text, 2) == "<p>" + text + "</p>\n");
@@ -32,6 +32,7 @@ TEST_CASE("markup becomes Telegram's tags", "[markdown]")
 {
     const auto [text, html] = GENERATE(table<std::string, std::string>({
         {"# Aim\n**a\nb** *c* \\*d\\*", "<b>Aim\na\nb</b> <i>c</i> *d*"},
+        {"*Done.* '*a*'", "<i>Done.</i> '<i>a</i>'"},
         {"🔥**{{title}}** **__init__**", "🔥<b>{{title}}</b> <b>__init__</b>"},
         {"> a\n> b\n\n* `x\\_*y*`", "<blockquote>a\nb</blockquote>\n\n• <code>x\\_*y*</code>"},
         {"```py\"x\nif a<b:\n\t**c**\n\n\nd\n```\ne",
