@@ -8,6 +8,7 @@
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/input/unicode_properties.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -60,7 +61,51 @@ struct raw_question
     std::string prose{}; // the lines of the text and the options, without code
     bool has_remark = false;
     bool has_stray_text = false; // among the options, and it may or may not belong to one
+    bool has_unmarked_explanation = false;
 };
+
+bool begins_with_capital(std::string_view text)
+{
+    const auto first = input::to_code_points(first_character(trimmed(text, " \t>*_(")));
+    return !first.empty() && input::lower_case(first[0]) != first[0];
+}
+
+// Whether `l` reads like a comment on the option above it. A line is wrapped only when it is long.
+bool looks_like_explanation(const pasted_line& above, const pasted_line& l)
+{
+    constexpr std::size_t min_wrapped_length = 40;
+    const auto text = trimmed(l.source, " \t\r*_");
+    if (l.is_code || text.empty() || above.text.empty() || above.text.ends_with(':') ||
+        above.text.ends_with(',') || contains_any(above.text, {"\n"}) || text.starts_with('`') ||
+        text.ends_with(';'))
+        return false;
+    const bool has_many_words = std::ranges::count(text, ' ') >= 3;
+    return l.kind == line_kind::bulleted || text.starts_with("> ") ||
+           contains_any(text, {"✅", "❌", "Correct", "Верно", "Правильно"}) ||
+           (begins_with_capital(text) && (has_many_words || text.ends_with('.') || text.ends_with('!'))) ||
+           (has_many_words && input::to_code_points(above.text).size() < min_wrapped_length);
+}
+
+bool points_to_code(std::string_view text)
+{
+    return contains_any(" " + input::fold_for_comparison(text),
+        {" this", " these", " following", " below", " code", " snippet", " program", " output", " print",
+            " result", " этот", " этого", " следующ", " ниже", " код", " фрагмент", " програм", " выве",
+            " результат", " цей", " цього", " наступн", " нижче", " виве"});
+}
+
+// Whether `l` is a further option of `q`, after the explanation of an earlier one that ends with `before`.
+bool resumes_options(const raw_question& q, const pasted_line& before, const pasted_line& l)
+{
+    if (q.answer || q.options.empty() || l.kind != q.options.back().kind)
+        return false;
+    if (l.kind == line_kind::lettered)
+        return option_letter_index(l.label) == q.options.size();
+    if (l.kind == line_kind::numbered)
+        return l.sign == q.options.back().sign && l.sign != q.sign &&
+               l.label == std::to_string(q.options.size() + 1);
+    return q.options.back().is_checkbox ? l.is_checkbox : before.indentation() > l.indentation();
+}
 
 // Text between bullets looks like the beginning of another question, which takes the remaining options.
 bool is_rest_of(const raw_question& q, const raw_question& next)
@@ -174,6 +219,9 @@ question_draft build_question_draft(raw_question entered)
     if (q.is_multiple_choice() && std::ranges::count(q.options, true, &option::is_right) > 1)
         q.kind = question_kind::several;
     out.reject(find_unsupported_content(entered.prose));
+    if (entered.has_unmarked_explanation)
+        out.reject(error_message(texts::say(
+            "Text under an option may give the answer away. Begin it with “Explanation:” to leave it out, or move it to the option’s line.")));
     if (entered.has_stray_text)
         out.reject(error_message(texts::say(
             "It is unclear which option some text or code belongs to. Indent it under its option, or move it above the options.")));
@@ -277,6 +325,8 @@ private:
 
     void consume_line(const pasted_line& l)
     {
+        if (is_in_remark_ && resumes_options(questions.back(), lines_[at_ - 1], l))
+            is_in_remark_ = false;
         const bool is_over = questions.empty() || questions.back().answer || is_in_remark_;
         const bool follows_gap = at_ == 0 || lines_[at_ - 1].kind == line_kind::empty;
         if (l.kind == line_kind::empty) {
@@ -329,6 +379,16 @@ private:
         return option_letter_index(next->label) == q.options.size();
     }
 
+    // Whether `q` is whole without the text at the current line, which then is reported on its own.
+    bool is_complete(const raw_question& q)
+    {
+        const auto* next = peek_past_text();
+        return (next == nullptr || next->kind == line_kind::numbered || next->kind == line_kind::remark) &&
+               q.options.back().kind != line_kind::numbered && !points_to_code(q.options.back().text) &&
+               std::ranges::any_of(q.options, [](const auto& o) { return o.is_marked || o.has_star; }) &&
+               std::ranges::none_of(q.options, [](const auto& o) { return contains_any(o.text, {"\n"}); });
+    }
+
     // Adds code, an image or a further paragraph to the last option of `q`.
     bool try_continue_option(raw_question& q, const pasted_line& l, bool follows_gap)
     {
@@ -348,7 +408,16 @@ private:
                              is_wrapped || does_question_resume(q, l);
         if (!belongs && !l.is_code && !trimmed(l.source).starts_with("!["))
             return false;
-        q.has_stray_text = q.has_stray_text || !belongs; // after the last option, code may explain the answer
+        if (!belongs && l.is_code && is_complete(q) && !points_to_code(q.text))
+            return false; // an example that explains the answer
+        if (belongs && (follows_gap || last.kind != line_kind::lettered) && looks_like_explanation(last, l)) {
+            // Beside a short option, a long sentence is not its second half.
+            if (begins_with_capital(l.source) && trimmed(l.source).size() > 3 * last.text.size() &&
+                is_complete(q))
+                return false;
+            q.has_unmarked_explanation = true;
+        }
+        q.has_stray_text = q.has_stray_text || !belongs;
         last.text.append("\n").append(l.is_code ? std::string_view(l.text) : l.source);
         return true;
     }

@@ -42,6 +42,13 @@ std::string stepik_number(const nlohmann::json& object, const char* name)
     return readings.size() > 1 ? readings[0] : text;
 }
 
+// An option is right or wrong in every sample, so showing all of them matters only where they speak of each other.
+bool depends_on_sample(const question& q, const nlohmann::json& sample_size)
+{
+    return sample_size.is_number() && sample_size.get<double>() < static_cast<double>(q.options.size()) &&
+           q.order != option_order::shuffled && (q.order != option_order::fixed || q.has_alternatives());
+}
+
 void parse_choice_step(question_draft& d, const nlohmann::json& source, html_rules rules)
 {
     const bool is_several = json_member_or_null(source, "is_multiple_choice") == true;
@@ -55,6 +62,9 @@ void parse_choice_step(question_draft& d, const nlohmann::json& source, html_rul
             d.reject(find_unsupported_content(text));
     }
     keep_option_references(d);
+    if (depends_on_sample(d.parsed, json_member_or_null(source, "sample_size")))
+        d.reject(error_message(say(
+            "Stepik shows only some of these options, and they refer to each other. An exam would show them all.")));
     // Of several correct options of a single choice, Stepik shows each student one. Those that are referred to stay.
     if (bool has_right = false; !is_several && d.parsed.order == option_order::shuffled)
         std::erase_if(
