@@ -19,9 +19,6 @@ std::string markdown_to_html(std::string_view text, int heading_level);
 // The text without markup. A link's URL follows it in parentheses.
 std::string markdown_to_text(std::string_view text);
 
-// Markdown in which no character of `plain` is markup.
-std::string escape_markdown(std::string_view plain);
-
 // Whether the whole text is one http or https URL.
 bool is_web_url(std::string_view text);
 
