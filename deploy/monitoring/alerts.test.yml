@@ -132,6 +132,15 @@ tests:
       - {eval_time: 22m, expr: *ringing, exp_samples: [{labels: '{alertname="BotBehind"}', value: 1}]}
       - {eval_time: 32m, expr: *ringing, exp_samples: [{labels: '{alertname="BotBehind"}', value: 1}]}
 
+  - name: emails wait for their budget
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_letters_held_total', values: '0x20 40x60'}
+    promql_expr_test:
+      - {eval_time: 20m, expr: *ringing}
+      - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="EmailBudgetUsed"}', value: 1}]}
+      - {eval_time: 60m, expr: *ringing}
+
   - name: no email is sent
     interval: 1m
     input_series:

@@ -70,6 +70,12 @@ groups:
         annotations:
           summary: The SMTP server has not accepted any email for 30 minutes
           runbook: docs/operations/runbook.md#lettersfail
+      - alert: EmailBudgetUsed
+        expr: sum(increase(coursegate_letters_held_total[30m])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: Emails to unverified addresses are waiting, because their daily budget is used up
+          runbook: docs/operations/runbook.md#emailbudgetused
       - alert: CertificatesWait
         expr: max(coursegate_certificates_due_seconds) > 300
         for: 2m

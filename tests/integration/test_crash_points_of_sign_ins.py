@@ -44,6 +44,7 @@ class SignInCrashRun(CrashRun):
             world.extra_env["web-gateway"] = {
                 "APP_URL": world.gateway_url,
                 "MAIL_FROM": "site@example.org",
+                "UNVERIFIED_EMAILS_PER_DAY": "100000",  # each crash point requests an email
                 "SMTP_URL": f"smtp://127.0.0.1:{mail.port}/site.example.org",
             }
             world.start_all()

@@ -206,6 +206,10 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     ),
     "model_key": failed_draft_sql("text", "key"),
     "model_quota": failed_draft_sql("picture", "quota"),
+    "email_budget": (
+        "insert into accounts.mail_queue (letter_id, source, held_at) values (gen_random_uuid(), 'flood', now())",
+        "delete from accounts.mail_queue where source = 'flood'",
+    ),
     "backup": stale_backup_sql("backup"),
     "backup_proof": stale_backup_sql("proof"),
 }

@@ -1,5 +1,7 @@
 #include "coursegate/mail/queue.hpp"
 
+#include "budget.hpp"
+
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/log/log.hpp"
@@ -17,14 +19,20 @@ namespace {
 constexpr const char* topic = "mail_queue";
 
 // A delayed email counts as written when it becomes due: its date and its twelve hours of attempts begin then.
+// An email waits for the budget for three days at most.
 constexpr db::statement insert_email{"mail.insert_email", R"(
-    insert into mail_queue (letter_id, kind, user_id, email, language, subject, body, secret_box, until, due_at, created_at)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, greatest($10, now()), greatest($10, now())) on conflict do nothing)"};
+    insert into mail_queue (letter_id, kind, user_id, email, language, subject, body, secret_box, until, due_at, created_at,
+      mailbox_id, source)
+    select $1, $2, $3, $4, $5, $6, $7, $8, coalesce($9, case when $12::text is not null then due + interval '3 days' end),
+      due, due, $11, $12
+    from greatest($10, now()) due where not $13::boolean on conflict do nothing)"};
 
+// An email that has expired is claimed without the budget, only to end it. The minute allows for the daemon's clock.
 constexpr db::statement take_due{"mail.take_due", R"(
     update mail_queue set tries = tries + 1, due_at = now() + interval '2 minutes', state = 'sending',
       unsure_at = case when state = 'sending' then coalesce(unsure_at, now()) else unsure_at end
     where letter_id = (select letter_id from mail_queue where state in ('waiting', 'sending') and due_at <= now()
+        and (source is null or charged_at is not null or until < now() - interval '1 minute')
       order by due_at limit 1 for update skip locked)
     returning letter_id, kind, user_id, email, language, subject, body, coalesce(secret_box, '') as secret_box,
       until, tries, created_at)"};
@@ -44,7 +52,8 @@ constexpr db::statement clear_text{"mail.clear_text",
     "update mail_queue set email = '', subject = '', body = '', secret_box = null where letter_id = $1"};
 
 constexpr db::statement delete_old{"mail.delete_old", R"(
-    delete from mail_queue where created_at < now() - interval '1 day' and ($1 or state not in ('waiting', 'sending')))"};
+    delete from mail_queue where created_at < now() - interval '1 day'
+      and coalesce(charged_at < now() - interval '1 day', true) and ($1 or state not in ('waiting', 'sending')))"};
 
 constexpr std::chrono::seconds idle_delay{2};
 constexpr std::chrono::seconds server_retry_delay{5};
@@ -83,14 +92,17 @@ metrics::counter& tries_counter(outcome how)
 void enqueue(db::transaction& tx, const queued_email& l)
 {
     const auto box = l.secret_box.empty() ? db::param(nullptr) : db::bytea_param(l.secret_box);
+    const auto budget = decide_budget(tx, l);
     tx.exec(insert_email, l.id, l.kind, l.user_id, l.to, l.language, l.subject, l.text, box, l.until,
-        l.not_before);
+        l.not_before, budget.mailbox_id, budget.source, budget.is_dropped);
     tx.wake_after_commit(topic);
 }
 
-std::optional<queued_email> claim_due_email(db::transaction& tx)
+std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budget)
 {
-    const auto rows = tx.exec(take_due);
+    auto rows = tx.exec(take_due);
+    if (rows.empty() && charge_next_email(tx, daily_budget))
+        rows = tx.exec(take_due);
     if (rows.empty())
         return std::nullopt;
     const auto& r = rows[0];
@@ -120,6 +132,7 @@ queue::queue(async::executor ex, db::pool& db, std::optional<settings> server, q
     // Create the counters at 0, so that the first failure shows as an increase.
     for (const auto how : {outcome::accepted, outcome::refused, outcome::later, outcome::unknown})
         tries_counter(how);
+    held_emails_counter();
 }
 
 async::task<void> queue::start()
@@ -143,7 +156,8 @@ async::task<std::chrono::microseconds> queue::send_next()
     }
     if (!server_)
         co_return std::chrono::duration_cast<std::chrono::microseconds>(purge_interval);
-    const auto due = co_await db_.transact(claim_due_email);
+    auto claim = [this](db::transaction& tx) { return claim_due_email(tx, server_->daily_budget); };
+    const auto due = co_await db_.transact(claim);
     if (!due)
         co_return idle_delay;
     const auto done = co_await deliver(*due);

@@ -131,7 +131,8 @@ TEST_CASE_METHOD(queue_fixture, "an email whose sender died is sent by another, 
 {
     enqueue(ticket_email());
     const bool taken = testkit::run(loop, [&]() -> async::task<bool> {
-        const auto due = co_await pool.transact(mail::claim_due_email);
+        const auto due =
+            co_await pool.transact([](db::transaction& tx) { return mail::claim_due_email(tx); });
         co_return due.has_value();
     });
     CHECK(taken);
@@ -162,7 +163,7 @@ TEST_CASE_METHOD(queue_fixture, "a failed email records the reason")
     }
     SECTION("the email has expired")
     {
-        email.until = base::now() - 1s;
+        email.until = base::now() - 2min;
         why = "0 the email expired before it was sent";
     }
     SECTION("its address is invalid")
@@ -217,6 +218,9 @@ TEST_CASE_METHOD(queue_fixture, "emails are deleted after a day, including unsen
     {
         poll_queue_once(settings_for(server));
         CHECK(column_of_all("state") == "sent");
+        poll_queue_once(settings_for(server));
+        CHECK(column_of_all("state") == "sent"); // it counts against the budget for a day
+        database.sql("update telegram.mail_queue set charged_at = created_at");
         poll_queue_once(settings_for(server));
     }
     CHECK(column_of_all("state").empty());

@@ -13,6 +13,9 @@ std::optional<mail::settings> read_mail_settings(
         false);
     out.from = env.text("MAIL_FROM", "sender address for outgoing email", "");
     out.ca_file = env.text("SMTP_CA_FILE", "CA certificates to trust instead of the system defaults", "");
+    out.daily_budget = static_cast<int>(env.integer("UNVERIFIED_EMAILS_PER_DAY",
+        "daily budget of emails to addresses that nobody verifies; keep it well below the mail provider's quota",
+        1, 1'000'000, mail::default_daily_budget));
     if (out.url.empty()) {
         if (!out.from.empty())
             env.add_error("SMTP_URL is missing: required when MAIL_FROM is set");

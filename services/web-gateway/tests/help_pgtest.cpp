@@ -40,7 +40,7 @@ struct help_desk : classroom
     int count_notifications(const std::string& user)
     {
         return g.count_rows(
-            "accounts.outbox o where to_jsonb(o)::text like '%notice_wanted%' and to_jsonb(o)::text like '%" +
+            "accounts.outbox o where to_jsonb(o)::text like '%notice_wanted%' and body like '%\"user_id\":\"" +
             user + "%'");
     }
     int count_unanswered() { return g.count_rows("accounts.v_own_today"); }
@@ -145,6 +145,8 @@ TEST_CASE("a question reaches support staff once, and the student gets the answe
     for (int i = 0; i < 5; ++i)
         CHECK(d.call_with_key(key, "POST", "/v1/me/questions", R"({"text": "?"})").status ==
               (i < 4 ? 201 : 409));
+    const auto alias_key = d.create_api_key(d.g.add_user("anna+2@example.org"), {"me"});
+    CHECK(d.call_with_key(alias_key, "POST", "/v1/me/questions", R"({"text": "?"})").status == 409);
     for (int i = 0; i < 15; ++i)
         CHECK(d.submit_form(d.b, own, {{"text", "More"}}).status == (i < 14 ? 303 : 422));
     CHECK(d.count_notifications(d.clara) == 2);

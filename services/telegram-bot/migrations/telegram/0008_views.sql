@@ -6,6 +6,9 @@ create view v_faults as
            max(problem) as detail, null as reasons
     from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
     union all
+    select 'email_budget', null, null, min(held_at), count(*), null, null, null from mail_queue
+    where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
+    union all
     select 'gifts_unknown', null, null, min(asked_at), count(*), null, null, null
     from gift_calls where state = 'unknown' and asked_at < now() - interval '20 minutes' having count(*) > 0
     union all

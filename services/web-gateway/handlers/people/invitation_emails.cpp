@@ -5,6 +5,7 @@
 #include "storage/accounts/account_emails.hpp"
 #include "storage/people/invitation_emails.hpp"
 
+#include "coursegate/input/mailbox.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/school_branding.hpp"
 #include "coursegate/slices/page_roles.hpp"
@@ -22,6 +23,8 @@ mail::queued_email build_invitation_email(const gateway& g, const due_invitation
     mail::queued_email out;
     out.kind = invitation_email_kind;
     out.to = due.email;
+    out.mailbox = input::normalize_mailbox(due.email);
+    out.source = invitation_email_kind;
     out.subject = text(
         due.host.empty() ? say("You are invited to “{course}”") : say("{host} invited you to “{course}”"));
     out.text = out.subject + ".\n\n" +

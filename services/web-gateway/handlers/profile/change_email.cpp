@@ -12,6 +12,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/input/mailbox.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/validation.hpp"
@@ -73,10 +74,11 @@ std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx
     record_sign_in_failure(tx, mailbox);
     const bool is_own = base::to_lower(email) == base::to_lower(who.email);
     if (!is_email_available(tx, email, who.user_id) && !is_own && s.user_id)
-        queue_account_email(tx, g.keys, *s.user_id, "email_taken");
+        queue_account_email(tx, g.keys, *s.user_id, "email_taken", {}, {}, {}, mailbox.source);
     else {
         save_email_link(tx, who.user_id, email, base::sha256(token));
-        queue_account_email(tx, g.keys, who.user_id, "email_link", base::secret(token), email);
+        queue_account_email(
+            tx, g.keys, who.user_id, "email_link", base::secret(token), email, {}, mailbox.source);
     }
     return std::nullopt;
 }
@@ -154,8 +156,9 @@ async::task<http::response> change_email_form(gateway& g, http::request& request
         co_return render_email_page(g, who, own, feedback, 422);
     // The limits are the same whether or not an account has the address. These emails sign nobody in, so they must not
     // use up the quota of sign-in emails.
-    const auto asker = attempt_keys_of(g, request, base::to_string(who.user_id), "email_letter");
-    const auto mailbox = attempt_keys_of(g, request, email, "confirmation_letter");
+    const auto asker = attempt_keys{g.keys.hmac("confirmation_letter_by",
+        own.is_verified ? input::normalize_mailbox(who.email) : base::to_string(who.user_id))};
+    const auto mailbox = email_request_keys(g, request, email, "confirmation_letter");
     const auto token = generate_token();
     auto mine = co_await begin_throttled_attempt(g, request, mailbox, attempt_kind::email);
     auto wait = mine.wait;

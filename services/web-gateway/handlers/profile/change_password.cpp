@@ -159,7 +159,7 @@ async::task<http::response> email_password_link_form(gateway& g, http::request& 
         co_return g.pages.error_page(404, reader_of(who));
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto keys = attempt_keys_of(g, request, who.email, "password_letter");
+    const auto keys = email_request_keys(g, request, who.email, "password_letter");
     const auto token = generate_token();
     bool opens = false;
     auto body = [&](db::transaction& tx) {

@@ -97,7 +97,8 @@ std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const 
     auto secrets = derive_email_secrets(g, request, digits);
     secrets.link_hash = base::sha256(token);
     save_email_sign_in(tx, pending, secrets);
-    queue_sign_in_email(tx, g.keys, pending.email, reader_of(request).language, base::secret(digits + token));
+    queue_sign_in_email(
+        tx, g.keys, pending.email, reader_of(request).language, base::secret(digits + token), keys.source);
     return std::nullopt;
 }
 
@@ -114,7 +115,7 @@ async::task<http::response> request_email_code(gateway& g, http::request& reques
     pending.sign_in_id = base::new_uuid();
     pending.email = normalized_email_or_empty(f.email);
     pending.next = f.next.empty() ? std::string() : safe_redirect_path(f.next);
-    const auto keys = attempt_keys_of(g, request, f.email, "email_letter");
+    const auto keys = email_request_keys(g, request, f.email, "email_letter");
     auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {

@@ -8,6 +8,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/http/address_networks.hpp"
+#include "coursegate/input/mailbox.hpp"
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/validation.hpp"
@@ -134,6 +135,25 @@ attempt_keys attempt_keys_of(
     attempt_keys out;
     out.is_known = has_proved || (what == "sign_in" && !number.empty()); // skips the throttle queue
     out.account = g.keys.hmac(what + "_account", has_proved ? account + "\n" + number : account);
+    return out;
+}
+
+std::string email_limit_key(const std::string& email)
+{
+    const auto address = account_key_for_email(email);
+    return address.find('+', 1) == address.npos ? address : "tags of " + input::normalize_mailbox(address);
+}
+
+attempt_keys email_request_keys(
+    const gateway& g, const http::request& request, const std::string& email, const std::string& what)
+{
+    const auto number = trusted_browser_id(g, request, account_key_for_email(email));
+    attempt_keys out;
+    out.is_known = number.size() == 1;
+    out.account =
+        g.keys.hmac(what + "_account", email_limit_key(email) + (out.is_known ? "\n" + number : ""));
+    out.source =
+        base::to_hex(g.keys.hmac("mail_source", http::networks_of(request.remote_address).back().name));
     return out;
 }
 

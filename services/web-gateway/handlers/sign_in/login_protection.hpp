@@ -61,6 +61,15 @@ std::string network_of(const std::string& address);
 attempt_keys attempt_keys_of(
     const gateway& g, const http::request& request, const std::string& email, const std::string& what);
 
+// What the hourly limit on requested emails counts. All +tags of a mailbox count together, but apart from the plain
+// address: their links open other accounts, so a flood of them must not lock its owner out. libs/mail limits the other
+// spellings.
+std::string email_limit_key(const std::string& email);
+
+// attempt_keys_of() for a request that sends an email to `email`.
+attempt_keys email_request_keys(
+    const gateway& g, const http::request& request, const std::string& email, const std::string& what);
+
 // Marks the browser as known to the account that has verified this email. From now on its attempts at that account
 // have priority, and other people's guesses do not lock it out.
 void trust_browser(const gateway& g, const std::string& email, http::response& response);

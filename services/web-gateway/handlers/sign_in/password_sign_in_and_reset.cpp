@@ -251,10 +251,10 @@ async::task<http::response> sign_in_with_password(gateway& g, http::request& req
 
 // One transaction stores the link, its email, and the count for the limit.
 void queue_reset_link(db::transaction& tx, const gateway& g, const email_recipient& to,
-    const std::string& token, const std::string& next)
+    const std::string& token, const std::string& next, const std::string& source)
 {
     save_password_link(tx, to.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, g.keys, to, "password_link", token_with_next_param(token, next));
+    queue_credential_email(tx, g.keys, to, "password_link", token_with_next_param(token, next), source);
 }
 
 // ---- Setting ----
@@ -366,7 +366,7 @@ async::task<http::response> run_password_step(
 
 async::task<http::response> handle_reset_request(gateway& g, http::request& request, const password_input& s)
 {
-    const auto keys = attempt_keys_of(g, request, s.email, "password_letter");
+    const auto keys = email_request_keys(g, request, s.email, "password_letter");
     const auto email = normalized_email_or_empty(s.email);
     const auto token = generate_token();
     auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
@@ -408,8 +408,8 @@ std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, 
     if (const auto wait = lockout_remaining(s.failures, s.now))
         return wait;
     record_sign_in_failure(tx, keys); // each email counts as a failed attempt, so nobody can flood a mailbox
-    queue_reset_link(
-        tx, g, find_email_recipient(tx, email, only), token, next); // same statements for an unknown email
+    queue_reset_link(tx, g, find_email_recipient(tx, email, only), token, next,
+        keys.source); // same statements for an unknown email
     return std::nullopt;
 }
 

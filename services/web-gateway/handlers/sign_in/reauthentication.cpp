@@ -202,7 +202,7 @@ async::task<http::response> reauth_email_form(gateway& g, http::request& request
 {
     if (!g.passwords.can_send_email_to(who.email))
         co_return g.pages.error_page(404, reader_of(who));
-    const auto keys = attempt_keys_of(g, request, who.email, "password_letter");
+    const auto keys = email_request_keys(g, request, who.email, "password_letter");
     const auto token = generate_token();
     auto body = [&](db::transaction& tx) {
         return queue_sign_in_link_email(tx, g, keys, who.email, token, who.user_id);

@@ -244,7 +244,7 @@ std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx
     record_sign_in_failure(tx, keys);
     const auto to = find_email_recipient(tx, email, only);
     save_emailed_link(tx, to.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, g.keys, to, "sign_in_link", base::secret(token));
+    queue_credential_email(tx, g.keys, to, "sign_in_link", base::secret(token), keys.source);
     return std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/return_path.hpp"
@@ -248,7 +249,7 @@ struct email_limit_keys
 email_limit_keys make_email_limit_keys(const gateway& g, const std::string& entered, std::int64_t telegram_id)
 {
     email_limit_keys out;
-    out.mailbox.account = g.keys.hmac("telegram_letter_to", base::to_lower(entered));
+    out.mailbox.account = g.keys.hmac("telegram_letter_to", email_limit_key(entered));
     out.requester.account = g.keys.hmac("telegram_letter_by", std::to_string(telegram_id));
     return out;
 }
@@ -272,7 +273,8 @@ stored_response send_verification_email(db::transaction& tx, const gateway& g, s
     const auto reader = find_email_recipient(tx, email);
     const auto until = save_telegram_code(
         tx, telegram_id, reader.can_sign_in ? reader.user_id : std::nullopt, code_hmac(g, telegram_id, code));
-    queue_credential_email(tx, g.keys, reader, "telegram_code", base::secret(code), language);
+    queue_credential_email(tx, g.keys, reader, "telegram_code", base::secret(code),
+        base::to_hex(limits.requester.account), language);
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
 }
 

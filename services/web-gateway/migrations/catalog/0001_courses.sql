@@ -175,6 +175,9 @@ create view v_faults as
     select 'letters', null, null, min(created_at), count(*), null, max(problem), null
     from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
     union all
+    select 'email_budget', null, null, min(held_at), count(*), null, null, null from accounts.mail_queue
+    where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
+    union all
     select case what when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
     from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours';
 

@@ -3,6 +3,7 @@
 #include "storage/accounts/security_alerts.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/input/mailbox.hpp"
 
 #include <stdexcept>
 
@@ -27,7 +28,7 @@ base::encryption_context encryption_context(const std::string& email_id)
 
 void queue_account_email(db::transaction& tx, const base::keyring& keys, const base::uuid& user_id,
     const std::string& kind, const std::optional<base::secret>& token, const std::optional<std::string>& to,
-    const std::optional<std::string>& language)
+    const std::optional<std::string>& language, const std::string& source)
 {
     const bool lists_changes = kind == security_alert_email_kind; // also sent for a deleted account
     const auto reader = tx.exec(select_recipient, user_id, lists_changes, to, language);
@@ -37,6 +38,8 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
     out.kind = kind;
     out.user_id = user_id;
     out.to = db::get<std::string>(reader[0], "email");
+    out.mailbox = input::normalize_mailbox(out.to);
+    out.source = source;
     out.language = db::get<std::string>(reader[0], "language");
     const auto id = base::to_string(out.id);
     if (token)
@@ -47,19 +50,22 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
 }
 
 void queue_credential_email(db::transaction& tx, const base::keyring& keys, const email_recipient& to,
-    const std::string& kind, const base::secret& token, const std::optional<std::string>& language)
+    const std::string& kind, const base::secret& token, const std::string& source,
+    const std::optional<std::string>& language)
 {
     queue_account_email(tx, keys, to.user_id.value_or(base::uuid{}),
         to.can_sign_in ? kind : "email_unconfirmed", to.can_sign_in ? std::optional(token) : std::nullopt,
-        std::nullopt, language);
+        std::nullopt, language, source);
 }
 
 void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& to,
-    const std::string& language, const base::secret& secret)
+    const std::string& language, const base::secret& secret, const std::string& source)
 {
     mail::queued_email out;
     out.kind = sign_in_email_kind;
     out.to = to;
+    out.mailbox = input::normalize_mailbox(to);
+    out.source = source;
     out.language = language;
     const auto id = base::to_string(out.id);
     out.secret_box = keys.encrypt(encryption_context(id), secret);

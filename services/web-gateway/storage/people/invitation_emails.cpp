@@ -1,6 +1,7 @@
 #include "storage/people/invitation_emails.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/input/mailbox.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -112,7 +113,7 @@ std::vector<due_invitation> claim_due_invitation_emails(db::transaction& tx, con
             db::read_first<due_invitation>(tx.exec(take_invitation_email, max_invitation_emails_per_day));
         if (!due)
             break;
-        const auto address = keys.hmac("invited_address", due->email);
+        const auto address = keys.hmac("invited_address", input::normalize_mailbox(due->email));
         if (!due->email.empty() &&
             tx.exec(admit_invitation_email, due->token, due->email, db::bytea_param(address))
                     .affected_rows() == 1)

@@ -18,6 +18,7 @@ struct attempt_keys
 {
     std::string account;   // HMAC of the account that an attempt is aimed at
     bool is_known = false; // the browser has signed in to this account before, so it has its own count
+    std::string source{};  // of a request for an email: whose share of the mail budget it uses
 };
 
 struct sign_in_state

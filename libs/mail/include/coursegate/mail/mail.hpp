@@ -11,6 +11,8 @@
 
 namespace coursegate::mail {
 
+inline constexpr int default_daily_budget = 300;
+
 struct settings
 {
     // "smtps://user:password@host", "smtp://host:587" (STARTTLS is required, except for a server on
@@ -19,6 +21,7 @@ struct settings
     std::string from;                           // an address: "coursegate@example.org"
     std::string ca_file;                        // empty: the system's certificates
     std::chrono::milliseconds deadline{20'000}; // for the whole send()
+    int daily_budget = default_daily_budget;    // of the queue, for emails to unverified addresses
 };
 
 struct email_message

@@ -35,14 +35,17 @@ struct queued_email
     std::optional<base::time_point> not_before{}; // the first attempt; nullopt: at once
     base::time_point written_at{};                // by the database's clock
     int tries = 0;                                // including the current attempt
+    std::string mailbox{}; // input::normalize_mailbox(to), for the budget; empty: `to` itself
+    std::string source{};  // who requested it, such as a hash of a network; empty: nobody did
 };
 
-// Queues an email, which is sent soon after the commit. Idempotent by the email's id.
+// Queues an email, which is sent soon after the commit. Idempotent by the email's id. An email to an unverified address
+// may have to wait for the budget (README.md), or is dropped. The caller is not told, as that would reveal accounts.
 void enqueue(db::transaction& tx, const queued_email& l);
 
 // Claims the email that has waited longest, for two minutes, which is longer than an attempt may last. Returns nullopt
-// if no email is due.
-std::optional<queued_email> claim_due_email(db::transaction& tx);
+// if no email is due. Emails that need the budget go last.
+std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budget = default_daily_budget);
 
 enum class final_status
 {

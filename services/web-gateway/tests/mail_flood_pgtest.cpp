@@ -1,0 +1,126 @@
+// Floods of every route that sends email on request, and what counts as one mailbox.
+#include "classroom_fixture.hpp"
+
+#include "handlers/sign_in/password_hashing.hpp"
+#include "storage/daily_limits.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/input/mailbox.hpp"
+#include "coursegate/testkit/mail_server.hpp"
+
+#include <fmt/format.h>
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+// The mail server accepts ten emails, and the budget is six. Eve is signed in.
+struct flooded_site : classroom
+{
+    static std::vector<testkit::mail_server::replies> quota_of_ten()
+    {
+        std::vector<testkit::mail_server::replies> out(10);
+        out.resize(500, {{"MAIL", "550 daily quota exceeded"}});
+        return out;
+    }
+
+    testkit::mail_server server{quota_of_ten()};
+    browser eve{g};
+
+    flooded_site()
+    {
+        g.set_up_passwords();
+        g.wiring().passwords.mail->url = base::secret(server.url());
+        g.wiring().passwords.mail->daily_budget = 6;
+        g.add_user("eve@example.org");
+        eve.sign_in_by_link("eve@example.org");
+    }
+
+    int request_email(const std::string& path, const std::string& email)
+    {
+        if (path.starts_with("/v1"))
+            return call_with_key(token_of_bot, "POST", path,
+                fmt::format(
+                    R"({{"telegram_id": {}, "email": "{}", "language": "en"}})", ++telegram_id, email))
+                .status;
+        if (path.starts_with("/profile"))
+            return eve.post(path, {{"csrf", eve.csrf()}, {"email", email}}).status;
+        const auto csrf = b.get(path == "/login/email" ? "/login" : path).hidden_field("csrf");
+        return b.post(path, {{"csrf", csrf}, {"email", email}}).status;
+    }
+    void send_all_that_may_go()
+    {
+        for (int i = 0; i < 12; ++i)
+            g.send_email();
+    }
+
+    int telegram_id = 100;
+};
+
+const std::vector<std::string> routes_with_any_address{
+    "/login/email", "/login/password/letter", "/profile/email", "/v1/telegram-links/letters"};
+
+} // namespace
+
+TEST_CASE_METHOD(flooded_site, "the tags of a mailbox share its ten emails an hour", "[flood]")
+{
+    for (const auto& path : routes_with_any_address)
+        for (int i = 0; i < 20; ++i) {
+            CAPTURE(path, i);
+            CHECK((request_email(path, fmt::format("Anna+{}@example.org", i)) == 429) == (i >= 10));
+        }
+    CHECK(request_email("/login/email", "anna@example.org") == 303);
+    CHECK(g.take_email().value().email == "anna@example.org");
+}
+
+TEST_CASE_METHOD(flooded_site, "after a flood of every route, a known student's email arrives", "[flood]")
+{
+    // Some routes write only to accounts, which an author can create for any address.
+    g.sql(
+        "insert into accounts.users (id, email, created_by) select gen_random_uuid(), 'victim' || n || '@example.org',"
+        " 'user/" +
+        anna + "' from generate_series(0, 11) n");
+    for (const auto& path : routes_with_any_address)
+        for (int i = 0; i < 20; ++i)
+            request_email(path, fmt::format("victim{}@example.org", i));
+    CHECK(g.count_rows("accounts.mail_queue") == 20 + 12 + 10 + 12);
+    send_all_that_may_go();
+    CHECK(server.emails().size() == 6);
+    CHECK(g.query_value("select n from catalog.v_faults where kind = 'email_budget'") == "48");
+
+    CHECK(request_email("/login/email", "nobody@example.org") == 303);
+    CHECK(request_email("/login/email", "anna@example.org") == 303);
+    g.send_email();
+    REQUIRE(server.emails().size() == 7);
+    CHECK(server.emails().back().find("anna@example.org") != std::string::npos);
+}
+
+TEST_CASE("C++ and SQL agree on the mailbox of an address", "[flood]")
+{
+    running_gateway g;
+    for (const auto& [email, mailbox] :
+        fields{{"Anna+a+b@Example.org", "anna@example.org"}, {"an.na-k@example.org", "an.na-k@example.org"},
+            {"A.n.na+x@googlemail.com", "anna@gmail.com"}, {"anna-k@ya.ru", "anna.k@yandex.ru"},
+            {"a_n.n-a@pm.me", "anna@proton.me"}, {"anna+@me.com", "anna@icloud.com"},
+            {"+7900+x@example.org", "+7900@example.org"}, {"A+b", "a+b"}})
+    {
+        CHECK(input::normalize_mailbox(email) == mailbox);
+        CHECK(g.query_value("select accounts.normalize_mailbox('" + email + "')") == mailbox);
+    }
+}
+
+TEST_CASE("aliases share the write quota, unless only an author has entered the address", "[flood]")
+{
+    running_gateway g;
+    const auto anna = "user/" + g.add_user("anna@example.org");
+    const auto alias = g.add_user("anna+1@example.org");
+    g.sql("insert into accounts.audit_log (request_id, who, what, target) values ('', 'user/" + alias +
+          "', 'x', 'x')");
+    db::session session(g.settings());
+    const auto usage = [&](db::transaction& tx) { return daily_audit_usage(tx, anna); };
+    CHECK(session.transact(usage) == 500);
+    g.sql("update accounts.users set created_by = 'user/' || gen_random_uuid() where id = '" + alias + "'");
+    CHECK(session.transact(usage) == 0);
+}
