@@ -281,7 +281,7 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [not_sold_out, has_order, bought_already, not_on_sale, line_full, too_many_lines]}
+                  error: {type: string, enum: [not_sold_out, has_order, bought_already, not_on_sale, held_too_long, line_full, too_many_lines]}
                   message: {type: string}
               example: {error: not_sold_out, message: 'Enough seats are available. You can order them now.'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}

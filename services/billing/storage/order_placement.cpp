@@ -30,9 +30,12 @@ constexpr std::int64_t max_unpaid_orders_per_hour = 20;
 // With a code of 100 %, which a seller may make for themselves.
 constexpr std::int64_t max_free_orders_per_hour = 50;
 
-// An advisory lock, because a buyer's first order has no row to lock yet.
-constexpr db::statement lock_buyer{
-    "billing.lock_buyer", "select pg_advisory_xact_lock(hashtextextended('billing.buyer/' || $1::uuid, 0))"};
+// Advisory locks, because a buyer's first order has no row to lock yet. The mailbox's lock makes its accounts count
+// each other's orders, and the account's lock holds across a change of address.
+constexpr db::statement lock_buyer{"billing.lock_buyer", R"(
+    select pg_advisory_xact_lock(hashtextextended(
+        'billing.mailbox/' || (select mailbox_id from accounts.v_mailboxes where user_id = $1), 0)),
+      pg_advisory_xact_lock(hashtextextended('billing.buyer/' || $1::uuid, 0)))"};
 
 constexpr db::statement expire_older{"billing.expire_older_orders", R"(
     update billing.orders o set state = $4, expires_at = now()
@@ -71,14 +74,14 @@ constexpr db::statement select_code{"billing.code_to_use", R"(
       c.is_on and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
       c.most_uses - c.taken + uses.replaced + case when c.taken >= c.most_uses then (
         select count(*) from billing.stale_code_holds h where h.code_id = c.code_id and h.user_id <> $2
-          and h.unpaid_orders > (select count(*) from billing.orders where user_id = $2 and code_id = c.code_id and paid_at is null))
+          and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = c.code_id and paid_at is null))
         else 0 end as left_over,
       c.most_per_person - uses.kept as left_for_buyer
     from billing.products p join billing.codes c using (seller_id), lateral (
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
-      from (select o.state = 'open' and o.product_id = $1
+      from (select o.state = 'open' and o.product_id = $1 and o.user_id = $2
               and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
-            from billing.orders o where o.code_id = c.code_id and o.user_id = $2 and o.holds_use) held) uses
+            from billing.orders_of_person($2) o where o.code_id = c.code_id and o.holds_use) held) uses
     where p.product_id = $1 and c.code = $3)"};
 
 constexpr db::statement select_is_full{
@@ -91,19 +94,21 @@ constexpr db::statement end_stale_hold{"billing.end_stale_hold", R"(
     update billing.orders set expires_at = least(expires_at, now()) where order_id = (
       select o.order_id from billing.orders o join billing.stale_code_holds h using (order_id)
       where h.code_id = $1 and h.user_id <> $2 and o.state = 'open' and o.holds_use
-        and h.unpaid_orders > (select count(*) from billing.orders where user_id = $2 and code_id = $1 and paid_at is null)
+        and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = $1 and paid_at is null)
       order by h.unpaid_orders desc, h.created_at limit 1 for no key update of o skip locked)
     returning order_id)"};
 
 constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
     select count(*) filter (where paid_at is null) as unpaid, count(*) filter (where total = 0 and given_by is null) as free
-    from billing.orders where user_id = $1 and created_at > now() - interval '1 hour')"};
+    from billing.orders_of_person($1) where created_at > now() - interval '1 hour')"};
 
 constexpr db::statement insert_order{"billing.insert_order", R"(
     insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
-      given_by, holds_places, expires_at, quantity, came_by, seller_id, title, term, days, until, contents)
+      given_by, holds_places, expires_at, quantity, came_by, seller_id, title, term, days, until, contents,
+      mailbox_id, network)
     select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, $13,
-      now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*
+      now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*,
+      (select mailbox_id from accounts.v_mailboxes where user_id = $3), case when $13 then $14::text end
     from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
     on conflict (order_id) do nothing)"};
 
@@ -237,7 +242,7 @@ bool create_order(db::transaction& tx, const order_input& w, const product_offer
 {
     const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
         to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id, given_by,
-        offer.terms, w.quantity, w.came_by, offer.seats.has_value());
+        offer.terms, w.quantity, w.came_by, offer.seats.has_value(), w.network);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)

@@ -95,6 +95,7 @@ struct order_input
     std::string came_by{};        // as normalize_source_tag() (domain/order_search_parser.hpp) returns it
     bool is_offer =
         false; // a waitlist offer: takes the seats reserved for the waitlist, and stays open even if free
+    std::optional<std::string> network{}; // as buyer_network() returns it
 };
 
 struct placed_order

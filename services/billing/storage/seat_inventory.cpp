@@ -28,6 +28,10 @@ constexpr db::statement select_locked_seats{
 constexpr db::statement select_is_hoarding{
     "billing.is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
 
+constexpr db::statement clear_old_networks{"billing.clear_old_networks", R"(
+    update billing.orders set network = null where order_id = any (array(select order_id from billing.orders
+      where network is not null and created_at < now() - interval '1 day' limit $1 for no key update skip locked)))"};
+
 constexpr db::statement select_holding_order{"billing.holding_order", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
     where product_id = $1 and user_id = $2 and state = 'open' and holds_places order by expires_at desc limit 1)"};
@@ -110,6 +114,11 @@ bool is_hoarding_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int quantity)
 {
     return !tx.exec(select_is_hoarding, product_id, user_id, quantity).empty();
+}
+
+int purge_order_networks(db::transaction& tx, int limit)
+{
+    return static_cast<int>(tx.exec(clear_old_networks, limit).affected_rows());
 }
 
 std::optional<order> find_seat_reservation(

@@ -37,6 +37,9 @@ std::optional<int> lock_available_seats(
 bool is_hoarding_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int quantity);
 
+// Erases the network of up to `limit` orders that are older than a day; returns how many.
+int purge_order_networks(db::transaction& tx, int limit);
+
 // The buyer's unpaid order that holds seats of the product, if there is one.
 std::optional<order> find_seat_reservation(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);

@@ -2,6 +2,7 @@
 
 #include "domain/input_checks.hpp"
 #include "storage/order_sql_helpers.hpp"
+#include "storage/seat_inventory.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/display_name.hpp"
@@ -39,10 +40,13 @@ constexpr db::statement lock_waitlist{"billing.lock_waitlist",
 
 constexpr db::statement count_other_entries{"billing.count_other_entries", R"(
     select (select count(*)::int from billing.waiting where product_id = $1 and user_id <> $2) as of_product,
-      (select count(*)::int from billing.waiting where product_id <> $1 and user_id = $2) as of_person)"};
+      (count(*) filter (where product_id <> $1))::int as of_person,
+      count(*) filter (where product_id = $1 and user_id <> $2) > 0 as has_alias
+    from billing.waiting where user_id = $2 or mailbox_id = (select mailbox_id from accounts.v_mailboxes where user_id = $2))"};
 
 constexpr db::statement upsert_entry{"billing.upsert_entry", R"(
-    insert into billing.waiting (product_id, user_id, quantity, currency, came_by) values ($1, $2, $3, $4, $5)
+    insert into billing.waiting (product_id, user_id, quantity, currency, came_by, network, mailbox_id)
+    values ($1, $2, $3, $4, $5, $6, (select mailbox_id from accounts.v_mailboxes where user_id = $2))
     on conflict (product_id, user_id) do update set quantity = excluded.quantity where waiting.order_id is null)"};
 
 constexpr db::statement delete_entry{"billing.delete_entry",
@@ -99,6 +103,23 @@ void require_orderable(db::transaction& tx, const waitlist_input& params)
     throw waitlist_error("not_on_sale", say("This product is no longer on sale."));
 }
 
+void require_within_waitlist_limits(db::transaction& tx, const waitlist_input& params)
+{
+    if (is_hoarding_seats(tx, params.product_id, params.user_id, params.quantity))
+        throw waitlist_error("held_too_long",
+            say("These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
+    tx.exec(lock_waitlist, params.product_id);
+    const auto others = tx.exec(count_other_entries, params.product_id, params.user_id);
+    if (db::get<int>(others[0], "of_product") >= max_waitlist_size)
+        throw waitlist_error("line_full", say("The waitlist is full. Try again later."));
+    if (db::get<bool>(others[0], "has_alias"))
+        throw waitlist_error("too_many_lines",
+            say("You are already on this waitlist with another form of your email address."));
+    if (db::get<int>(others[0], "of_person") >= max_waitlists_per_user)
+        throw waitlist_error(
+            "too_many_lines", say("You are on 20 waitlists. Leave one of them under “Purchases” first."));
+}
+
 } // namespace
 
 std::vector<waitlist_entry> list_waitlist_entries(
@@ -115,7 +136,7 @@ waitlist_status load_waitlist_status(
     return out;
 }
 
-// The waitlist is only for what can't be ordered now. Else anybody could hold a free seat for a day.
+// The waitlist is only for what can't be ordered now. Else anybody could hold a free seat for an hour.
 void join_waitlist(db::transaction& tx, const waitlist_input& params)
 {
     lock_buyer_and_orders(tx, params.user_id);
@@ -127,15 +148,9 @@ void join_waitlist(db::transaction& tx, const waitlist_input& params)
         throw waitlist_error("has_order", say("You already have seats reserved in an unpaid order."));
     if (params.quantity <= status.free_pieces)
         throw waitlist_error("not_sold_out", say("Enough seats are available. You can order them now."));
-    tx.exec(lock_waitlist, params.product_id);
-    const auto others = tx.exec(count_other_entries, params.product_id, params.user_id);
-    if (db::get<int>(others[0], "of_product") >= max_waitlist_size)
-        throw waitlist_error("line_full", say("The waitlist is full. Try again later."));
-    if (db::get<int>(others[0], "of_person") >= max_waitlists_per_user)
-        throw waitlist_error(
-            "too_many_lines", say("You are on 20 waitlists. Leave one of them under “Purchases” first."));
+    require_within_waitlist_limits(tx, params);
     tx.exec(upsert_entry, params.product_id, params.user_id, params.quantity, to_string(params.currency),
-        params.came_by);
+        params.came_by, params.network);
 }
 
 void leave_waitlist(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)

@@ -56,11 +56,12 @@ struct waitlist_input
     base::uuid user_id{};
     int quantity = 1;
     billing::currency currency = billing::currency::rub;
-    std::string came_by{}; // as normalize_source_tag() returns it
+    std::string came_by{};                // as normalize_source_tag() returns it
+    std::optional<std::string> network{}; // as buyer_network() returns it
 };
 // Puts the person at the end of the waitlist; a person on the waitlist keeps the position and changes the quantity.
 // Throws `request_error`: invalid naming "quantity"; conflict with the slug not_on_sale, bought_already, not_sold_out,
-// has_order (an unpaid one), line_full or too_many_lines.
+// has_order (an unpaid one), held_too_long, line_full or too_many_lines.
 void join_waitlist(db::transaction& tx, const waitlist_input& params);
 
 // Also declines an offer: its order is cancelled, and its seats are free. Does nothing if there is no entry.

@@ -94,6 +94,17 @@ public:
         return id;
     }
 
+    // Waitlist offers pause during the author's night.
+    void add_author_at_noon()
+    {
+        const auto id = "'" + uuid_text(add_buyer()) + "'";
+        sql("insert into accounts.user_roles (user_id, role, course_id) values (" + id +
+            ", 'author', 5);"
+            "update accounts.users set time_zone = 'Etc/GMT' ||"
+            " to_char(extract(hour from now() at time zone 'UTC') - 12, 'FMS90') where id = " +
+            id);
+    }
+
     order_input make_order_input(
         const base::uuid& buyer, const std::string& product, const std::string& code = "") const
     {

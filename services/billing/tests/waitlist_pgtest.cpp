@@ -19,6 +19,7 @@ struct sold_out_course : shop_fixture
 {
     sold_out_course()
     {
+        add_author_at_noon();
         sql("update billing.products set places = 1 where title = 'course';"
             "update billing.products set shares_places_with = '" +
             uuid_text(products.at("course")) + "' where title = 'month'");
@@ -71,7 +72,7 @@ TEST_CASE_METHOD(
     CHECK(try_place_order(make_order_input(bob, "course")).refusal == order_error::sold_out);
     process_offers();
     const auto first = offered_order(ann);
-    CHECK(first.expires_at - first.created_at == std::chrono::hours(24));
+    CHECK(first.expires_at - first.created_at == std::chrono::hours(1));
     CHECK_FALSE(waitlist_entries_of(bob).at(0).order_id);
 
     const auto with_code = place_order_or_throw(ann, "month", "TEN");

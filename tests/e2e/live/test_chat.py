@@ -122,6 +122,8 @@ def test_moderation_and_rate_limits(school, show, anna, troll, host):
         troll.id,
     )
     assert "Слишком часто" in send_message(troll, show, "шесть")["error"]
+    world.sql("update accounts.users set email = %s where id = %s", troll.email.replace("@", "+2@"), anna.id)
+    assert "Слишком часто" in send_message(anna, show, "с другого адреса")["error"]
     world.gateway("POST", f"{api}/bans", {"number": 5})
 
     rows = list(csv.reader(io.StringIO(host.get(f"/admin/events/{show['show_id']}/live/chat/csv")), delimiter=";"))

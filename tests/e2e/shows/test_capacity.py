@@ -71,7 +71,7 @@ def test_robot_cannot_keep_holding_the_last_seats(school):
             "update billing.orders set created_at = created_at - interval '10 minutes' where order_id = %s", order
         )
     g.world.sql("update billing.orders set state = 'expired', expires_at = now() where order_id = %s", order)
-    assert_refused("полчаса держали места", g.order, robot, product)
+    assert_refused("бронировали их без оплаты", g.order, robot, product)
     g.tariff(product, places=10)
     g.order(robot, product)  # with enough seats left, nobody is kept out
     assert g.seats_left(product) == 9

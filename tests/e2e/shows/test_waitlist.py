@@ -2,6 +2,7 @@
 waiting_pgtest has the moments between a freed seat and its offer; integration/test_shows_waitlist.py measures the
 time."""
 import re
+import time
 
 import pytest
 
@@ -65,15 +66,17 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     assert call(world.gateway_url, "PUT", entry_path, {"quantity": 11}, key)[1]["field"] == "quantity"
     assert call(world.gateway_url, "PUT", entry_path, {"quantity": 3}, key)[1]["place_in_line"] == 2
 
+    noon = f"Etc/GMT{time.gmtime().tm_hour - 12:+d}"  # offers pause at night
+    world.sql("update tickets.shows set time_zone = %s where show_id = %s", noon, show["show_id"])
     set_capacity(world, show, 3)
     offer = offer_of(world, single)
     assert_notified(world, single, "offered")
     assert "В ближайшие сутки" in seller(school).get("/admin")
     assert world.sql("select kind from tickets.v_today where path = %s", f"/admin{show['path']}") == [("show_soon",)]
-    (hours,) = world.sql(
-        "select extract(epoch from expires_at - created_at) / 3600 from billing.orders where order_id = %s", offer
-    )[0]
-    assert 4 < hours <= 5, f"half of the time until the show, not {hours} hours"
+    assert world.sql(
+        "select (expires_at - created_at)::text, network is not null from billing.orders where order_id = %s", offer
+    ) == [("01:00:00", True)]
+    assert world.sql("select billing.product_time_zone(%s)", show["kinds"][1]["kind_id"]) == [(noon,)]
     assert "Вы вышли из очереди" in single.send(f"/purchases/{offer}", waitlist_path(show, 1) + "/leave")
     assert "Свободно 1 место, а вам нужно 2" in family.get(waitlist_path(show))
     assert "Нужно больше мест?" in single.get(show["path"])

@@ -354,9 +354,8 @@ std::string order_error_text(const site::page_translator& tr, order_error r)
     case order_error::sold_out:
         return tr.text(say("Sorry, there are no longer enough seats available."));
     case order_error::held_too_long:
-        return tr.text(
-            say("You have reserved seats for 30 minutes without paying, and they are in demand. Try again "
-                "tomorrow or contact the seller."));
+        return tr.text(say(
+            "These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
     }
     return {};
 }

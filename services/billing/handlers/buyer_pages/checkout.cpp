@@ -3,6 +3,7 @@
 #include "domain/input_checks.hpp"
 #include "domain/order_search_parser.hpp"
 #include "domain/quantity_proration.hpp"
+#include "handlers/buyer_pages/buyer_network.hpp"
 #include "handlers/buyer_pages/catalog_and_product_pages.hpp"
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/other_currency_options.hpp"
@@ -191,6 +192,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         chosen = resolve_payment_option(tx, who, product_id, *option, entered.quantity);
         auto params = build_order_input(who, product_id, entered, chosen);
         params.order_id = order_id;
+        params.network = buyer_network(ctx, request);
         placed = place_order(tx, params);
         if (placed.refusal)
             return;
@@ -266,6 +268,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
 {
     site::body_reader body(request);
     order_input params;
+    params.network = buyer_network(ctx, request);
     params.product_id = site::validate_uuid(body.text("product_id"), "product_id");
     const auto method = body.optional_text("way").value_or("");
     const auto in = parse_currency(body.text("currency"));

@@ -2,6 +2,7 @@
 
 #include "domain/order_search_parser.hpp"
 #include "domain/quantity_proration.hpp"
+#include "handlers/buyer_pages/buyer_network.hpp"
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
 #include "storage/products.hpp"
@@ -112,6 +113,7 @@ async::task<http::response> handle_join_waitlist(
     waitlist_input entered;
     entered.product_id = site::path_uuid(request, "product");
     auto f = site::submitted_form(request);
+    entered.network = buyer_network(ctx, request);
     entered.quantity = parse_seat_count(f.text_or("quantity", "1"));
     entered.came_by = normalize_source_tag(f.text_or("from", ""));
     f.reject_unread_fields();
@@ -146,6 +148,7 @@ async::task<http::response> join_waitlist_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     waitlist_input params;
+    params.network = buyer_network(ctx, request);
     params.product_id = site::path_uuid(request, "product_id");
     site::body_reader sent(request);
     params.quantity = sent.optional_integer("quantity", 1, max_order_quantity).value_or(1);

@@ -22,10 +22,13 @@ create table waiting (
     lapses integer not null default 0,
     order_id uuid unique references orders on delete cascade, -- the offer
     offered_until timestamptz,
+    mailbox_id uuid, -- like the next column, as in orders
+    network text,
     primary key (product_id, user_id),
     check ((order_id is null) = (offered_until is null))
 );
 create index waiting_by_user on waiting (user_id);
+create index waiting_by_mailbox on waiting (mailbox_id);
 create index waiting_in_line on waiting (product_id, since) where order_id is null;
 
 create function seats_taken_by(o orders) returns int language sql immutable as $$
@@ -176,30 +179,6 @@ create constraint trigger free_seats after update on orders deferrable initially
     when (seats_taken_by(new) < seats_taken_by(old)
         or new.user_id <> old.user_id and seats_taken_by(new) = seats_taken_by(old) and seats_taken_by(new) > 0)
     execute function update_stock_counts();
-
--- Whether the buyer must leave these seats to others: the buyer's unpaid orders have held seats of the same stock for
--- half an hour within a day, and with `pieces` more, unpaid orders would hold more seats than stay free. One order
--- counts for ten minutes at most, because a waitlist offer lasts for a day.
-create function is_hoarding(product uuid, buyer uuid, pieces int) returns boolean language plpgsql stable as $$
-declare
-    s record;
-begin
-    if not exists (select from billing.orders where user_id = buyer and holds_places and paid_at is null) then
-        return false;
-    end if;
-    for s in select * from billing.product_stocks(product) loop
-        if (select sum(least(least(o.expires_at, now()) - o.created_at, interval '10 minutes')) from billing.orders o
-            where o.user_id = buyer and o.created_at > now() - interval '1 day' and o.holds_places and o.paid_at is null
-                and (o.product_id = any (s.sources) or exists (select from billing.order_goods g
-                    where g.order_id = o.order_id and g.item_id = any (s.sources)))) >= interval '30 minutes'
-        then
-            if (billing.count_seats(s.of_product, s.sources)).held + 2 * pieces * s.per_piece > s.most - s.taken then
-                return true;
-            end if;
-        end if;
-    end loop;
-    return false;
-end $$;
 
 -- A person with an offer has left the waitlist: order_id is set, and place_in_line is null.
 create view v_waiting as

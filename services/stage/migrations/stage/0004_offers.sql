@@ -86,7 +86,7 @@ create view v_listings as
     select item_id, course_id, title, '' as about, null::text as currency, null::bigint as amount, 'forever' as term,
         is_on and not is_cancelled as is_on_sale, sells_until, null::timestamptz as happens_at, false as is_in_person,
         1 as most_per_order, null::integer as most_per_person, '/live/' || show_id as path, show_title as page_title,
-        false as is_restricted, '/admin/events/' || show_id || '/live' as staff_path
+        false as is_restricted, '/admin/events/' || show_id || '/live' as staff_path, null::text as time_zone
     from thanks_items;
 
 create view v_used_goods as select order_id, item_id from told_thanks join thanks_items using (show_id);

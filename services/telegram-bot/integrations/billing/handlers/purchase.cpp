@@ -25,8 +25,8 @@ std::string_view purchase_error_text(const std::string& refusal)
     if (refusal == "sold_out")
         return say("Sold out");
     if (refusal == "held_too_long")
-        return say("You have reserved seats for 30 minutes without paying, and they are in demand. Try again "
-                   "tomorrow or contact the seller.");
+        return say(
+            "These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller.");
     if (refusal == "not_on_sale")
         return say("This item can no longer be purchased with Telegram Stars.");
     return say("Something went wrong. Try again in a minute.");
