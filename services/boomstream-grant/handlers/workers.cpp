@@ -54,7 +54,13 @@ workers::workers(
           ex, 200, [this](std::vector<call_outcome> results) { return save_results(std::move(results)); }),
       calls_(ex), image_workers_({"pictures", 1, 4, true})
 {
-    budget_.on_capacity_free([this] { wake_queues(); });
+    // A queue that returns unused permits must not wake itself: it would take them again before the other
+    // queue's transaction ends. With one database connection, that would repeat forever.
+    budget_.on_capacity_free([this] {
+        for (auto* queue : {&fresh_, &backfill_})
+            if (queue->lacks_permit)
+                queue->loop.wake();
+    });
     db.on_commit(fresh_topic, fresh_.loop.waker());
     db.on_commit(backfill_topic, backfill_.loop.waker());
     unresolved_.set_stall_timeout(long_round_timeout);
@@ -137,6 +143,7 @@ async::task<bool> workers::run_round(work_queue& s)
     const int students = s.priority == call_priority::fresh ? settings_.student_batch_size
                                                             : std::max(1, settings_.student_batch_size / 4);
     const auto permit = co_await budget_.try_acquire(s.priority, students);
+    s.lacks_permit = permit.calls == 0;
     const bool check = s.calls_may_wait;
     s.calls_may_wait = false; // set again if new calls become due during the transaction
     round_result r;

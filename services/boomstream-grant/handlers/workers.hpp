@@ -84,6 +84,7 @@ private:
         call_priority priority;
         async::loop& loop;
         bool calls_may_wait = true;           // some call of this queue may be due
+        bool lacks_permit = false;            // the latest round got no permit
         std::chrono::microseconds retry_in{}; // a due call may go out after this delay
         steady::time_point next_poll{};       // when to look for due calls even without a wake-up
         fair_scheduler shares{};

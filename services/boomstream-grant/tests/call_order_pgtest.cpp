@@ -1,6 +1,7 @@
 // The order in which queued calls go out.
 #include "coursegate/events/devices_requested.hpp"
 #include "fixture.hpp"
+#include "storage/dirty_students.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
@@ -95,4 +96,26 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
     });
     CHECK(w.call_positions("subscription_code = 'SUB12'") == "1");
     CHECK(w.query_value("select lane from access.buyers where subscription_code = 'SBXGROUP'") == "backfill");
+}
+
+TEST_CASE("an idle fresh queue leaves its permits to the backfill with one database connection", "[queue]")
+{
+    world w;
+    w.connections = 1;
+    w.settings.poll = 1h; // only wake-ups start rounds
+    add_small_course(w);
+    events::account_linked e;
+    e.user_id = w.add_user(101);
+    w.write_pass(101, 11, true);
+    // Each round lasts long enough for the other queue to start its next round meanwhile.
+    w.sql(R"(
+    create function access.delay() returns trigger language plpgsql as 'begin perform pg_sleep(0.1); return null; end';
+    create trigger delay before delete on access.dirty execute function access.delay())");
+    w.run_scenario([&]() -> async::task<void> {
+        // Let both queues finish their first look for work.
+        for (int turn = 0; turn < 3; ++turn)
+            co_await w.daemons[0]->pool.read_once(count_dirty);
+        co_await w.deliver(e); // wakes the fresh queue, and then the backfill
+        co_await w.wait_for_grant_state(e.user_id, 11, "confirmed");
+    });
 }

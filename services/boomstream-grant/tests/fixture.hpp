@@ -44,10 +44,10 @@ inline constexpr std::int64_t course_id = 247644;
 // One process: its own connections, its own workers.
 struct instance
 {
-    instance(async::executor ex, const testkit::database& db, const base::keyring& keys,
-        const std::string& url, worker_settings s, int circuit_after)
-        : pool(ex, pool_settings(db)), web(ex, web_settings(s, circuit_after)),
-          boomstream(web, client_settings_of(url, s)), grants(ex, pool, keys, boomstream, s)
+    instance(async::executor ex, const db::settings& db, const base::keyring& keys, const std::string& url,
+        worker_settings s, int circuit_after)
+        : pool(ex, db), web(ex, web_settings(s, circuit_after)), boomstream(web, client_settings_of(url, s)),
+          grants(ex, pool, keys, boomstream, s)
     {
         subscribe(subs, ex, pool, keys);
     }
@@ -131,8 +131,10 @@ public:
 
     async::task<void> add_instance()
     {
+        auto pool = instance::pool_settings(*this);
+        pool.connections = connections.value_or(pool.connections);
         daemons.push_back(std::make_unique<instance>(
-            loop.get_executor(), *this, keys, boomstream_url.value_or(stub.url()), settings, circuit_after));
+            loop.get_executor(), pool, keys, boomstream_url.value_or(stub.url()), settings, circuit_after));
         co_await daemons.back()->start();
     }
 
@@ -465,6 +467,7 @@ public:
     base::keyring keys;
     stub_boomstream stub;
     std::optional<std::string> boomstream_url; // used instead of the stub
+    std::optional<int> connections;            // of each instance
     worker_settings settings;
     int circuit_after = 1000; // the circuit breaker of libs/http would interfere with fault injection
     std::vector<std::unique_ptr<instance>> daemons;
