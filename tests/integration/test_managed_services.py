@@ -155,7 +155,10 @@ def test_all_modules_fit_with_smaller_pools(school):
     school.run_daemons(services.daemons())
     open_videos(school, 10)
     eventually(60, "the connections that slice.json declares", lambda: servers.connections() == 18)
-    eventually(60, "two broker connections for each process", lambda: servers.broker_connections() == 28)
+    held = [f"{daemon} {role}" for daemon in services.daemons() for role in ("consumer", "publisher")]
+    held.remove("monitor consumer")  # It has no queue.
+    held.append("coursegate-ctl keep-queues caretaker")
+    eventually(60, f"only the broker connections {held}", lambda: servers.broker_connection_names() == sorted(held))
     assert not [one for one in school.findings() if one.startswith(("database", "broker"))]
     assert servers.refused_connections() == 0
 

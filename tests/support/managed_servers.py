@@ -2,6 +2,7 @@
 import contextlib
 import os
 import pathlib
+import re
 import secrets
 import threading
 import urllib.parse
@@ -78,6 +79,15 @@ class ManagedServers:
 
     def broker_connections(self):
         return self._count_on_broker("rabbit_connection_tracking:list(N)")
+
+    def broker_connection_names(self):
+        """Sorted. A connection that closes meanwhile is left out."""
+        names = self._on_broker(
+            "[binary_to_list(Name) || Pid <- rabbit_networking:local_connections(),"
+            " [{_, Host}, {_, Client}] <- [catch rabbit_reader:info(Pid, [vhost, client_properties])], Host =:= N,"
+            ' {<<"connection_name">>, _, Name} <- Client]'
+        )
+        return sorted(re.findall(r'"(.*?)"', names))
 
     def _count_on_broker(self, items):
         return int(self._on_broker(f"length({items})").strip("{ok,} \n"))
