@@ -1,6 +1,7 @@
 #include "storage/team_permissions.hpp"
 
 #include "domain/input_checks.hpp"
+#include "storage/refund_requests.hpp"
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/free_access.hpp"
@@ -52,6 +53,13 @@ bool is_large_discount(const promo_code& c, const std::vector<product>& products
 bool makes_almost_free(const promo_code& c, const product& p, const money& price)
 {
     return discounts_over_half(c, p, price) && site::is_nominal_price(discounted_price(price, c));
+}
+
+bool is_free_code(const promo_code& c, const std::vector<product>& products)
+{
+    return c.percent == 100 || std::ranges::any_of(products, [&](const product& p) {
+        return std::ranges::any_of(p.prices, [&](const money& m) { return makes_almost_free(c, p, m); });
+    });
 }
 
 void authorize_giveaway(const site::visitor& who, const product& p, const std::string& field)
@@ -155,17 +163,22 @@ void require_gift_permission(const site::visitor& who, std::int64_t course_id)
 std::vector<promo_code> visible_promo_codes(db::transaction& tx, const site::visitor& who, const seller& shop)
 {
     auto out = list_promo_codes(tx, shop.seller_id);
-    if (site::rights_of(who).sees_all || has_shop_permission(who, shop, right::large_codes))
+    const bool may_discount = has_shop_permission(who, shop, right::large_codes);
+    if (site::rights_of(who).sees_all || (may_discount && has_shop_permission(who, shop, right::free_access)))
         return out;
     const auto products = list_seller_products(tx, shop.seller_id);
-    std::erase_if(out, [&](const promo_code& c) { return is_large_discount(c, products); });
+    std::erase_if(out, [&](const promo_code& c) {
+        return may_discount ? is_free_code(c, products) : is_large_discount(c, products);
+    });
     return out;
 }
 
 void hide_large_discount_code(const site::visitor& who, const seller& shop, order& o)
 {
-    if (is_below_half_price(o.total, o.full_price) && !site::rights_of(who).sees_all &&
-        !has_shop_permission(who, shop, right::large_codes))
+    if (!is_below_half_price(o.total, o.full_price) || site::rights_of(who).sees_all)
+        return;
+    if (!has_shop_permission(who, shop, right::large_codes) ||
+        (site::is_nominal_price(o.total) && !has_shop_permission(who, shop, right::free_access)))
         o.code.clear();
 }
 
@@ -223,6 +236,20 @@ void authorize_and_save_product(
             if (gives_away(c) && makes_almost_free(c, now, price))
                 authorize_giveaway(who, now, "prices");
     }
+}
+
+void authorize_and_refund(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const refund_decision& d)
+{
+    issue_refund(tx, by, d);
+    const auto o = load_order_for_update(tx, d.order_id);
+    if (o.state != order_state::paid)
+        return;
+    const money kept_per_item{
+        load_refund_request(tx, o).left.parts / std::max(1, o.quantity - o.returned), o.total.currency};
+    const money item_price{o.full_price.parts / o.quantity, o.total.currency};
+    if (site::is_nominal_price(kept_per_item) && is_below_half_price(kept_per_item, item_price))
+        authorize_giveaway(who, find_product(tx, o.product_id).value(), "amount");
 }
 
 } // namespace coursegate::billing

@@ -4,6 +4,7 @@
 
 #include "storage/orders.hpp"
 #include "storage/products.hpp"
+#include "storage/refunds.hpp"
 #include "storage/sellers.hpp"
 
 #include "coursegate/site/visitor.hpp"
@@ -29,7 +30,7 @@ void require_gift_permission(const site::visitor& who, const product& p);
 void require_gift_permission(const site::visitor& who, std::int64_t course_id);
 
 // The shop's codes without those above 50 %, unless the visitor has `large_codes`: anyone who sees a code can share
-// it.
+// it. A code that makes a product almost free needs `free_access` as well.
 std::vector<promo_code> visible_promo_codes(
     db::transaction& tx, const site::visitor& who, const seller& shop);
 // Empties the order's code for the same reason.
@@ -42,5 +43,9 @@ void authorize_and_save_code(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const promo_code& c);
 void authorize_and_save_product(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const product& p);
+
+// As issue_refund(). Returning almost all the money while the buyer keeps the goods needs `free_access`.
+void authorize_and_refund(
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const refund_decision& d);
 
 } // namespace coursegate::billing

@@ -151,7 +151,9 @@ owner_rights read_owner_rights(const pqxx::row& r)
 // Changes only the copy that is sent, so that no row keeps contacts and each attempt asks again.
 void prepare_body(db::transaction& tx, const owner_rights& owner, bool with_contacts, due_delivery& d)
 {
-    const bool hides_code = d.type == "order_paid" && !owner.has_permission(right::large_codes, d.course_id);
+    const bool hides_code =
+        d.type == "order_paid" && (!owner.has_permission(right::large_codes, d.course_id) ||
+                                      !owner.has_permission(right::free_access, d.course_id));
     if (!hides_code && !with_contacts)
         return;
     auto event = nlohmann::json::parse(d.body);

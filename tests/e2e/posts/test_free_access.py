@@ -4,7 +4,7 @@ import uuid
 import pytest
 
 from support import channels as tg
-from support.box_office import add_person, in_hours
+from support.box_office import add_person, add_show, buy, in_hours
 from support.goods import (
     DESIGN,
     PACKAGE,
@@ -52,12 +52,26 @@ def test_products_and_promo_codes(school, team):
     path, code_path = f"/v1/products/{product}", f"/v1/codes/{uuid.uuid4()}"
     code = {"code": "FRIEND", "product_id": product}
     team.needs_free_access("percent", "PUT", code_path, {**code, "percent": 100})
+    assert "FRIEND" not in str(team.member("GET", "/v1/codes", None))
+    assert "FRIEND" in str(team.trusted("GET", "/v1/codes", None))
     team.needs_free_access("less.amount", "PUT", code_path, {**code, "less": {"currency": "RUB", "amount": "4999"}})
+    assert "FRIEND" not in str(team.member("GET", "/v1/codes", None))
     team.allows("PUT", code_path, {**code, "less": {"currency": "RUB", "amount": "3000"}})
+    assert "FRIEND" in str(team.member("GET", "/v1/codes", None))
     team.allows("PUT", path, product_body("4000"))
     team.needs_free_access("prices", "PUT", path, product_body("3000"))
     team.rejects("prices", "PUT", f"/v1/products/{uuid.uuid4()}", product_body("0"))
     team.rejects("amount", "PUT", f"/v1/seasons/{uuid.uuid4()}", {**SEASON, "amount": "1", "is_on": True})
+
+
+def test_partial_refund(school, team):
+    buyer = add_person(school)
+    buy(school, buyer, add_show(school))
+    [(order, total)] = school.world.sql("select order_id, total / 100 from billing.orders where user_id = %s", buyer.id)
+    path = f"/v1/orders/{order}/refund"
+    team.allows("POST", path, {"amount": str(total - 100), "reason": "a test"})
+    team.needs_free_access("amount", "POST", path, {"amount": "99", "reason": "a test"})
+    team.allows("POST", path, {"amount": "1", "reason": "a full refund ends the access"})
 
 
 def test_channel(school, team):

@@ -146,7 +146,7 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
         if (quantity)
             refund_items(tx, by, id, *quantity, reason);
         else if (const auto m = parse_money(amount, o.total.currency))
-            issue_refund(tx, by, {id, *m, closes.value_or(m->parts == 0), reason});
+            authorize_and_refund(tx, by, who, {id, *m, closes.value_or(m->parts == 0), reason});
         else
             throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
         return site::json_response(200, order_details_json(tx, load_visible_order(tx, who, id)));

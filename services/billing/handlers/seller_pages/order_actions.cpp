@@ -84,7 +84,7 @@ async::task<http::response> handle_refund_order(
         if (decision.reason.empty())
             throw validation_error("reason", say("Enter a reason for your records."));
         if (!returned) {
-            issue_refund(tx, by, decision);
+            authorize_and_refund(tx, by, who, decision);
             return;
         }
         if (*returned != std::to_string(load_order_for_update(tx, o.order_id).returned))
