@@ -29,6 +29,10 @@ constexpr db::statement lock_counts{
 constexpr db::statement select_sender_status{"telegram.select_sender_status", R"(
     select (select token from telegram.unasked_notices where user_id = $1 and fact = $2) as token,
       exists (select from telegram.unasked_notices where user_id = $1 and course_id = $3 and is_offer) as had_offer,
+      exists (select from accounts.v_students where user_id = $1 and telegram_id is not null)
+        or exists (select from accounts.v_emails where user_id = $1 and proved_at is not null) as has_signed_in,
+      (select count(*)::int from telegram.unasked_notices where user_id = $1 and senders && $4::text[]
+        and not is_counted and admitted_at > now() - interval '1 day') as follow_ups,
       (select coalesce(max(n), 0)::int from (select count(*) as n from telegram.unasked_notices, unnest(senders) sender
         where is_counted and admitted_at > now() - interval '1 day' and sender like 'user/%'
           and sender = any ($4::text[]) group by sender) counts) as today)"};
@@ -44,6 +48,21 @@ constexpr db::statement select_block{"telegram.select_block", R"(
 constexpr db::statement select_staff_recipient{"telegram.select_staff_recipient", R"(
     select from accounts.v_roles where user_id = $1 and (course_id = $2 or role in ('admin', 'support', 'ops'))
     union all select from accounts.v_team_members where user_id = $1 and course_id = $2)"};
+
+// Somebody who counts on a gift must hear what becomes of it, however many guests there are. So a few updates a day
+// are outside the sender's limit, and the last is kept for a cancellation. That one also reaches people who were never
+// notified of the gift, but may have found it on the site.
+bool is_follow_up(const unsolicited_notification& n, const pqxx::row& status)
+{
+    constexpr int max_per_day = 5;
+    if (n.kind != unsolicited_kind::update)
+        return false;
+    const bool is_cancellation = n.fact.ends_with("/cancelled");
+    const int sent = db::get<int>(status, "follow_ups");
+    if (db::get<bool>(status, "had_offer"))
+        return sent < (is_cancellation ? max_per_day : max_per_day - 1);
+    return is_cancellation && sent == 0 && db::get<bool>(status, "has_signed_in");
+}
 
 } // namespace
 
@@ -81,10 +100,11 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
         return {"", token};
     if (!is_student && is_offer && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
-    if (!is_student && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
+    const bool is_counted = !is_student && !is_follow_up(n, sender_status);
+    if (is_counted && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
         return {"the sender has reached the daily limit"};
     const auto row =
-        tx.exec(insert_admitted, n.user_id, n.fact, n.course_id, senders, is_offer, !is_student)[0];
+        tx.exec(insert_admitted, n.user_id, n.fact, n.course_id, senders, is_offer, is_counted)[0];
     return {"", db::get<base::uuid>(row, "token")};
 }
 

@@ -446,6 +446,39 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     CHECK(arrives(events::sender::school()));
 }
 
+TEST_CASE("a guest hears of a cancellation although the sender has reached the daily limit")
+{
+    request_fixture d;
+    const auto author = base::to_string(d.add_student(901));
+    d.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) values ('" + author + "', 'author', 5)");
+    const auto count_delivered = [&](events::sender from, const std::string& suffix) {
+        const int before = d.count_messages();
+        for (int i = 0; i < 5; ++i)
+            d.request_notification(
+                events::notice_wanted(from, d.anna, std::to_string(i) + suffix, heading, heading));
+        return d.count_messages() - before;
+    };
+    int updates = 0;
+    int cancellations = 1;
+    SECTION("the guest was notified of the gift")
+    {
+        CHECK(count_delivered(events::sender::course(5), "/gift") == 1);
+        updates = 4;
+    }
+    SECTION("the guest has only signed in") {}
+    SECTION("the guest has blocked the sender")
+    {
+        d.sql("insert into accounts.refused_senders values ('" + base::to_string(d.anna) + "', 'course/5')");
+        cancellations = 0;
+    }
+    d.sql("insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)"
+          " select gen_random_uuid(), 'f', 5, '{user/" +
+          author + "}', true, true from generate_series(1, 50)");
+    CHECK(count_delivered(events::sender::course_update(5, false), "/moved") == updates);
+    CHECK(count_delivered(events::sender::course_update(5, false), "/cancelled") == cancellations);
+}
+
 TEST_CASE("the email of an invitation has the link that blocks its sender")
 {
     request_fixture d;

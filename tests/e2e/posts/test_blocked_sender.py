@@ -38,5 +38,6 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
     world.gateway("POST", f"/v1/orders/{orders[0]}/refund", {"amount": "0", "reason": "a test"})
     assert outcome(blocker, "tickets/%/returned/%") == "recipient blocked the sender"
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
-    assert [outcome(person, "show/%/2") for person in (guest, buyer)] == ["sent with a block button", "sent"]
+    outcomes = [outcome(person, "show/%/2/cancelled") for person in (guest, buyer)]
+    assert outcomes == ["sent with a block button", "sent"]
     assert world.sql("select from telegram.notices where user_id = %s", blocker.id) == []

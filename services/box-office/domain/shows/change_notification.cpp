@@ -57,6 +57,8 @@ events::notice_wanted show_change_notification(const show& before, const show& a
         "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
         change_notification_heading(before, after), change_notification_text(before, after),
         {{"title", after.title}});
+    if (after.is_cancelled()) // telegram-bot lets such a key pass the sender's daily limit
+        n.fact += "/cancelled";
     if (!after.is_online)
         n.values["place"] = after.place;
     n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
