@@ -178,7 +178,8 @@ def test_doctor_compares_needs_with_limits(school):
         assert "Use the direct address" in school.findings(MIGRATE_DATABASE_URL=url)[0]
     servers.sql(f"alter role {servers.name} connection limit 20")
     servers.limit_broker(connections=13)  # RabbitMQ 3.10 may admit one too many in a burst.
-    eventually(60, "only the daemons and keep-queues are connected", lambda: servers.broker_connections() == 10)
+    # The broker closes keep-queues' second connection while it is idle.
+    eventually(60, "only the daemons and keep-queues are connected", lambda: servers.broker_connections() in (9, 10))
     assert not [one for one in school.findings() if one.startswith("broker")]  # A probe would reach the limit.
     school.kill_daemons()
     eventually(60, "the daemons are gone", lambda: servers.broker_connections() == 0)
