@@ -104,6 +104,7 @@ spec:
             - {name: GIFTS_STARS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_STARS_A_DAY, optional: true}}}
             - {name: TELEGRAM_WEB_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WEB_URL, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
+            - {name: UNVERIFIED_EMAILS_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: UNVERIFIED_EMAILS_PER_DAY, optional: true}}}
             - {name: TELEGRAM_API_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_API_URL, optional: true}}}
             - {name: TELEGRAM_BOT_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_TOKEN, optional: true}}}
             - {name: TELEGRAM_BOT_COURSES, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_COURSES, optional: true}}}
@@ -158,6 +159,7 @@ spec:
             - {name: STEPIK_LOGIN_CLIENT_SECRET, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_LOGIN_CLIENT_SECRET, optional: true}}}
             - {name: TELEGRAM_WEB_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WEB_URL, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
+            - {name: UNVERIFIED_EMAILS_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: UNVERIFIED_EMAILS_PER_DAY, optional: true}}}
             - {name: PORT, value: "8080"}
             - {name: TRUSTED_PROXIES, valueFrom: {secretKeyRef: {name: coursegate, key: TRUSTED_PROXIES, optional: true}}}
             - {name: ADMIN_API_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: ADMIN_API_TOKEN}}}
