@@ -278,7 +278,7 @@ def test_images_are_bounded_in_size_and_number(school, owner, show):
     api = f"/v1/posts/{add_post(school, show=show, approve=False)['post_id']}"
     for bomb in (
         png(60_000, 1),
-        png(4_100, 4_100),
+        png(7_300, 7_300),
         b"\xff\xd8\xff\xc0\0\x0b\x08\xff\xff\xff\xff\x01\x01\x11\0",
         b"<svg/>",
     ):

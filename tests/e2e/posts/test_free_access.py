@@ -90,8 +90,9 @@ def test_channel(school, team):
     team.needs_free_access("ends_at", "PUT", f"/v1/shows/{show_id}", later)
 
     friend = tg.new_telegram_user(school)
-    world.sql(
-        "insert into telegram.channel_members (channel_id, telegram_id, status, is_managed) values (%s, %s, 'inside', true)",
+    world.sql(  # The claim keeps the bot from removing the friend meanwhile.
+        "insert into telegram.channel_members (channel_id, telegram_id, status, is_managed, claimed_at, due_at)"
+        " values (%s, %s, 'inside', true, now(), now() + interval '1 hour')",
         club.id,
         friend.id,
     )
