@@ -2,7 +2,6 @@
 
 #include "codecs.hpp"
 
-#define CMS_NO_REGISTER_KEYWORD
 #include <lcms2.h>
 
 namespace coursegate::images {

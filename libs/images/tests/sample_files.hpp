@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#define CMS_NO_REGISTER_KEYWORD
 #include <jpeglib.h>
 #include <lcms2.h>
 #include <png.h>
