@@ -3,10 +3,12 @@
 // processors busy.
 #pragma once
 
+#include "domain/middleware/time_budget.hpp"
+
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <string>
-#include <unordered_map>
 
 namespace coursegate::web_gateway {
 
@@ -21,11 +23,14 @@ public:
     static constexpr std::chrono::seconds max_wait{3}; // so that the request stays within its deadline
 
     // Counts `bytes` for `caller`, and returns how long the caller waits before they are transferred.
-    std::chrono::microseconds reserve(const std::string& caller, std::size_t bytes, clock::time_point now);
+    std::chrono::microseconds reserve(const std::string& caller, std::size_t bytes, clock::time_point now)
+    {
+        budget_.charge(caller, time_per_byte * static_cast<std::int64_t>(bytes), now);
+        return budget_.wait_of(caller, now);
+    }
 
 private:
-    std::unordered_map<std::string, clock::time_point> refilled_at_; // when the caller's bucket is full again
-    std::size_t prune_at_size_ = 1000;
+    time_budget budget_{burst, max_wait};
 };
 
 } // namespace coursegate::web_gateway

@@ -112,7 +112,8 @@ async::task<http::response> user_limits::run_for_user(
     const auto slot = co_await queue.acquire(person);
     const auto account = person.substr(0, person.find(' ')); // without the daemon
     co_await writes.enforce(account, request);
-    auto out = co_await w();
+    auto response = waits ? w() : run_within_time_budget(person, w);
+    auto out = co_await std::move(response);
     if (!out.stream)
         co_return out;
     if (!is_event_stream(out))
@@ -137,6 +138,22 @@ async::task<http::response> user_limits::run_for_anonymous(std::string daemon, s
     if (!out.stream || is_event_stream(out))
         co_return out;
     co_return co_await with_download_slot(network, std::move(out));
+}
+
+async::task<http::response> user_limits::run_within_time_budget(std::string caller, work w)
+{
+    // A request that ends with an exception has taken its time too.
+    struct charge_guard
+    {
+        time_budget& budget;
+        const std::string& caller;
+        clock::time_point start = clock::now();
+        ~charge_guard() { budget.charge(caller, clock::now() - start, start); }
+    };
+    if (const auto wait = request_time_.wait_of(caller, clock::now()); wait.count() > 0)
+        co_await async::sleep_for(wait);
+    const charge_guard guard{request_time_, caller};
+    co_return co_await w();
 }
 
 // The permit is released when the response is destroyed, also if its stream never runs.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "domain/middleware/bandwidth_limiter.hpp"
+#include "domain/middleware/time_budget.hpp"
 #include "domain/sign_in/sign_in_throttle.hpp"
 #include "handlers/middleware/body_memory_budget.hpp"
 #include "handlers/middleware/fair_queue.hpp"
@@ -82,6 +83,10 @@ private:
 
     async::task<http::response> with_download_slot(std::string caller, http::response file);
 
+    // Two expensive requests at a time would fill two processors. So on average a caller has only one in progress.
+    async::task<http::response> run_within_time_budget(std::string caller, work w);
+
+    time_budget request_time_{std::chrono::milliseconds(500), std::chrono::milliseconds(500)};
     fair_queue requests_;
     fair_queue long_polls_;
     std::map<std::string, fair_queue> anonymous_; // by daemon
