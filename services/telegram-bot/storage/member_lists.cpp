@@ -2,6 +2,7 @@
 
 #include "storage/membership_queue.hpp"
 
+#include "coursegate/db/exec_by_key.hpp"
 #include "coursegate/db/rows.hpp"
 
 namespace coursegate::telegram_bot {
@@ -62,7 +63,9 @@ constexpr db::statement update_held_removals{"telegram.decide_held_removals", R"
 
 std::vector<own_channel> list_own_channels(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::read_all<own_channel>(tx.exec(select_own_channels, user_id));
+    // PostgreSQL would otherwise plan this for every request, which takes 11 ms.
+    const db::query own{select_own_channels, {user_id}};
+    return db::read_all<own_channel>(db::exec_by_key(tx, "telegram.list_own_channels", {own})[0]);
 }
 
 void schedule_invite_link_checks(db::transaction& tx, const base::uuid& user_id)
