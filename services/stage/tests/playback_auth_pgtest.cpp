@@ -211,3 +211,18 @@ TEST_CASE("authorize_edge_requests binds a token to its first client", "[gate]")
                 "", "(f)"},
         });
 }
+
+TEST_CASE("end_invalid_viewings changes a whole audience in linear time", "[gate]")
+{
+    live_stream stream;
+    const std::string audience =
+        "insert into stage.viewings (token_hash, show_id, user_id)"
+        " select n::text::bytea, md5('show')::uuid, md5(n::text)::uuid from generate_series(1, 2000) n;"
+        "insert into tickets.test_rights select show_id, user_id, 'ticket', 7 from stage.viewings";
+
+    testkit::check_sql_cases(stream, "stage",
+        "select count(*), pg_stat_get_xact_numscans('stage.viewings_pkey'::regclass) < 10000"
+        " from stage.viewings where recording_days = 7 and ended is null",
+        {{"the author has added a recording", audience,
+            "select count(*) from stage.end_invalid_viewings(md5('show')::uuid, 1)", "(1)", "(2000,t)"}});
+}

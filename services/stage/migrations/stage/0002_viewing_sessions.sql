@@ -160,8 +160,8 @@ begin
 end $$;
 
 -- Compares the open viewing sessions of a show with the rights of their people: ends viewing sessions, and corrects
--- the others. Like every writer of several viewing sessions, it locks them in the order of their ids. The rights are
--- looked up in one object. A join would get a nested loop while the statistics are those of the empty table.
+-- the others. Like every writer of several viewing sessions, it locks them in the order of their ids. Rights and changes
+-- are looked up in objects. A join would get a nested loop while the statistics are those of the empty table.
 create function end_invalid_viewings(show uuid, per_ticket integer) returns void language sql as $$
     with rights as materialized (select jsonb_object_agg(user_id, a) as by_user from stage.authorized_viewers(show) a),
     open as materialized (
@@ -179,9 +179,12 @@ create function end_invalid_viewings(show uuid, per_ticket integer) returns void
     locked as materialized (
         select viewing_id from stage.viewings
         where viewing_id = any(array(select viewing_id from judged where differs or ended is not null)) and ended is null
-        order by viewing_id for no key update)
-    update stage.viewings v set ended = j.ended, is_staff = j.staff, recording_days = j.days from judged j
-    where (j.differs or j.ended is not null) and v.viewing_id = j.viewing_id and v.viewing_id = any(array(select viewing_id from locked))
+        order by viewing_id for no key update),
+    changes as materialized (
+        select jsonb_object_agg(viewing_id, j) as by_viewing from judged j where differs or ended is not null)
+    update stage.viewings v set (ended, is_staff, recording_days) = (select c.*
+        from jsonb_to_record((select by_viewing from changes) -> v.viewing_id::text) c (ended text, staff boolean, days integer))
+    where v.viewing_id = any(array(select viewing_id from locked))
 $$;
 
 -- A token belongs to the first IP address and user agent that use it. Returns `clients` with this client bound, or
@@ -205,9 +208,13 @@ $$;
 -- behind, so another viewing of the same session counts only if it has played since the previous request of `v`.
 create function tickets_in_use(v viewings) returns integer language plpgsql stable as $$
 begin
+    if not exists (select from stage.viewings where user_id = v.user_id and viewing_id <> v.viewing_id) then
+        return 1;
+    end if;
+    -- IS TRUE hides the show from the planner. With old statistics it might read all viewers of the show for each one.
     return 1 + (select greatest(count(distinct coalesce(session_id, viewing_id)) filter (where (session_id = v.session_id) is not true),
             count(*) filter (where played_at >= v.played_at))
-        from stage.viewings where user_id = v.user_id and show_id = v.show_id and viewing_id <> v.viewing_id
+        from stage.viewings where user_id = v.user_id and (show_id = v.show_id) is true and viewing_id <> v.viewing_id
             and ended is null and played_at > now() - interval '15 seconds') / v.devices_per_ticket;
 end $$;
 
