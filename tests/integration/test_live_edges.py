@@ -27,6 +27,9 @@ VIEWERS = int(os.environ.get("VIEWERS", 2000))
 WARM_SECONDS, SECONDS, ROUNDS = 5, 12, 3
 SHARE = 0.08  # of a core, for each edge: two such edges and their viewers fit beside each other on two cores
 CACHES = pathlib.Path(f"/dev/shm/coursegate-edges-{os.getpid()}")
+# wrk sends no request before it has finished all handshakes. With OpenSSL's defaults it offers X25519, as browsers do.
+# Where the system prefers P-384, a thousand handshakes outlast nginx's client_header_timeout.
+WRK_ENVIRONMENT = {**os.environ, "OPENSSL_CONF": os.devnull}
 
 # Each connection asks twice a second, as a player does: for the playlist, and for the newest segment.
 VIEWER = """
@@ -93,6 +96,7 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
                     folder / f"viewers{n}",
                     school.media.folder / "hls" / show["show_id"] / "index.m3u8",
                 ],
+                env=WRK_ENVIRONMENT,
                 stdout=subprocess.PIPE,
                 text=True,
             )
@@ -121,10 +125,10 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
 
 
 def failure_log(school, name):
-    """nginx directives that write each failed request and nginx's reason to NAME.failures. 499 is wrk hanging up."""
+    """nginx directives that write each failed request and nginx's reason to NAME.failures. 000 and 499: wrk left."""
     path = school.world.log_dir / f"{name}.failures"
     return f"""
-        map $status $has_failed {{ default 1; 200 0; 204 0; 301 0; 499 0; }}
+        map $status $has_failed {{ default 1; 000 0; 200 0; 204 0; 301 0; 499 0; }}
         log_format failed '$time_iso8601 *$connection $status $uri seconds=$request_time upstream=$upstream_status'
             ' connect=$upstream_connect_time cache=$upstream_cache_status limit=$limit_conn_status';
         access_log {path} failed if=$has_failed;
