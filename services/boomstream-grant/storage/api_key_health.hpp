@@ -19,7 +19,7 @@ void record_api_key_health(
     db::transaction& tx, const std::set<std::int64_t>& good, const std::map<std::int64_t, std::string>& bad);
 
 // Marks courses as unhealthy, with a message for the author, if their key is missing or cannot be decrypted. Creates a
-// row forevery course.
+// row for every course.
 void flag_unreadable_api_keys(
     db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
 

@@ -95,7 +95,7 @@ struct settlement_result
 };
 
 // Stores the outcomes. Waits for the students' row locks. `recently_healthy` lists courses whose key was recorded as
-// good a moment ago; they are not recorded again, because a write forevery successful call would update that row too
+// good a moment ago; they are not recorded again, because a write for every successful call would update that row too
 // often.
 settlement_result save_call_results(db::transaction& tx, const std::vector<call_outcome>& results,
     const std::set<std::int64_t>& recently_healthy);

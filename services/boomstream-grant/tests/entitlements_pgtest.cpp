@@ -57,7 +57,7 @@ struct shop : world
             "', " + (by_rule ? "true" : "false") + ")");
         co_await publish_change();
     }
-    // For buyers only, who joined so many days ago or later; 0: foreverybody.
+    // For buyers only, who joined so many days ago or later; 0: for everybody.
     async::task<void> require_purchase(int days, const std::string& free_lessons = "{}")
     {
         sql("delete from shop.v_reserved_courses; insert into shop.v_reserved_courses select " +
@@ -96,7 +96,7 @@ TEST_CASE(
         CHECK(w.stub.count_buyers("SUB11") == 0);
         CHECK(w.query_value("select revoked_by || ': ' || revoke_reason from access.v_grants") ==
               "shop: The entitlement that granted access has ended.");
-        CHECK(w.decision_reason(w.anna, 11) == "no_stepik_account"); // as foreverybody
+        CHECK(w.decision_reason(w.anna, 11) == "no_stepik_account"); // as for everybody
 
         co_await w.buy("null");
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");

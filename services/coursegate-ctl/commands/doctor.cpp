@@ -129,7 +129,7 @@ void check_settings(diagnostics& x)
     }
 }
 
-// A new RabbitMQ has the administrator guest:guest forevery process of its machine, so forevery daemon.
+// A new RabbitMQ has the administrator guest:guest for every process of its machine, so for every daemon.
 void check_broker_guest(diagnostics& x)
 {
     const auto url = x.all["AMQP_URL"];

@@ -229,7 +229,7 @@ TEST_CASE("subscriptions are made, filled and listed; media are described")
           "https://play.boomstream.com/V1859688");
 }
 
-TEST_CASE("the player plays for a buyer and is restricted foreverybody else, always with HTTP 200")
+TEST_CASE("the player plays for a buyer and is restricted for everybody else, always with HTTP 200")
 {
     sandbox_fixture p;
     auto r = add_buyer_body();

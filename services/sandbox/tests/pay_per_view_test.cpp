@@ -104,7 +104,7 @@ TEST_CASE(
     CHECK(tried("333333333") == playback_result::plays);
 }
 
-TEST_CASE("a deleted buyer is gone foreverybody and may come back")
+TEST_CASE("a deleted buyer is gone for everybody and may come back")
 {
     shop s;
     REQUIRE(s.add_buyer("GROUP001", "123456789").has_value());

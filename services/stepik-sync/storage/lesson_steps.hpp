@@ -12,7 +12,7 @@ struct course_steps
     std::map<std::int64_t, lesson_steps> lessons; // the lessons that lack a step in `open`
 };
 
-// `open`: the rows' unpassed_steps(). Returns one statement to batch with others, because a student waits forevery
+// `open`: the rows' unpassed_steps(). Returns one statement to batch with others, because a student waits for every
 // round trip.
 db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& open);
 course_steps parse_course_steps(const pqxx::result& rows);

@@ -115,7 +115,7 @@ fault_plan::decision fault_plan::draw_fault(
         if (r.target != t || is_webhook_fault(r.kind) != is_webhook || !path.starts_with(r.path) ||
             body.find(r.body_has) == std::string_view::npos)
             continue;
-        // Draw a random number forevery rule that applies, hit or not, so that the sequence depends only on the calls.
+        // Draw a random number for every rule that applies, hit or not, so that the sequence depends only on the calls.
         const bool hit = random_.next_fraction() < r.share;
         if (!hit || (r.kind != fault_kind::latency && out.fault))
             continue;
