@@ -17,8 +17,8 @@ constexpr db::statement select_missing_enrolment{"billing.missing_enrolment", R"
     select c.course_id, s.stepik_user_id is not null as has_stepik
     from billing.orders o join accounts.v_students s using (user_id), unnest(o.by_passing_in) as c(course_id)
     where o.order_id = $1 and o.state = 'paid' and coalesce(o.ends_at > now(), true)
-      and not exists (select from learning.v_enrolments e where e.course_id = c.course_id
-        and e.stepik_user_id = s.stepik_user_id and e.left_at is null)
+      and not exists (select from accounts.v_user_enrolments e where e.course_id = c.course_id
+        and e.user_id = s.user_id and e.left_at is null)
     order by 1 limit 1)"};
 
 constexpr db::statement select_products_of_course{"billing.products_of_course", R"(

@@ -48,9 +48,8 @@ constexpr db::statement match_guests{"guests.recognise", R"(
         or exists (select from (select user_id, role, course_id from accounts.v_roles union all
             select user_id, 'author', course_id from accounts.v_team_members where 'students' = any (rights)) r
           where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
-          or exists (select from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
-            where s.user_id = p.user_id and e.course_id = r.course_id and not exists (select from accounts.v_stepik_notes n
-              where n.user_id = s.user_id and e.course_id <> all (n.courses)))))) is true as opens) o
+          or exists (select from accounts.v_user_enrolments e
+            where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as opens) o
       where w.user_id is null and (o.opens or not p.shares_email) and ($2::uuid is null or w.guest_id = $2)
         and ($1::uuid is null or lower(w.email) = (select lower(email) from accounts.v_emails where user_id = $1))
       order by w.guest_id, o.opens desc, p.shares_email) m

@@ -42,7 +42,7 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
       coalesce(p.need, '') as need
     from accounts.v_readers r join accounts.v_notice_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
-    left join lateral telegram.enrolment_of($1, c.course_id) e on true
+    left join accounts.v_user_enrolments e on e.user_id = $1 and e.course_id = c.course_id
     left join accounts.v_people_in_need p on p.need in ('stuck', 'away') and p.course_id = c.course_id
       and p.stepik_user_id = e.stepik_user_id
     cross join lateral (select e.stepik_user_id is not null

@@ -7,18 +7,20 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// A student has paid for one of the authors' courses, or is enrolled in one. Except for videos, an enrolment counts
-// only after the person has signed in, because an author can write any address beside a Stepik ID.
+// The person has paid for one of the authors' courses, has accepted one as a gift, or is enrolled in one. Except for
+// videos, an enrolment counts only after the person has signed in, because an author can write any address beside a
+// Stepik ID.
 constexpr db::statement select_senders{"telegram.senders_of", R"(
     with authors as (select user_id from accounts.v_roles where role = 'author' and course_id = $2),
       theirs as (select $2::bigint as course_id union
         select course_id from accounts.v_roles where role = 'author' and user_id in (select user_id from authors))
     select array(select 'user/' || user_id from authors order by 1) as authors,
-      exists (select from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
+      exists (select from accounts.v_students s join accounts.v_user_enrolments e using (user_id)
         where s.user_id = $1 and e.course_id in (select course_id from theirs)
           and not exists (select from accounts.v_stepik_notes n where n.user_id = $1
-            and (e.course_id <> all (n.courses) or ($3 and s.telegram_id is null and not exists (
-              select from accounts.v_emails p where p.user_id = $1 and p.proved_at is not null)))))
+            and $3 and s.telegram_id is null and not exists (
+              select from accounts.v_emails p where p.user_id = $1 and p.proved_at is not null)))
+      or telegram.has_accepted_course($1, array(table theirs))
       or exists (select from accounts.v_buyers where user_id = $1 and course_id in (select course_id from theirs))
       as is_student)"};
 
@@ -40,6 +42,9 @@ constexpr db::statement select_sender_status{"telegram.select_sender_status", R"
 constexpr db::statement insert_admitted{"telegram.insert_admitted", R"(
     insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)
     values ($1, $2, $3, $4::text[], $5, $6) returning token)"};
+
+constexpr db::statement select_block_token{"telegram.select_block_token", R"(
+    select token from telegram.wanted_notices join telegram.unasked_notices using (user_id, fact) where notice_id = $1)"};
 
 constexpr db::statement select_block{"telegram.select_block", R"(
     select from accounts.v_refused_senders where user_id = $1 and sender in (select 'course/' || $2::bigint
@@ -76,6 +81,12 @@ std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, cons
     return unsolicited_notification{n.user_id, n.fact, *n.course_id, unsolicited_kind::update};
 }
 
+std::optional<base::uuid> find_block_token(db::transaction& tx, const base::uuid& notification_id)
+{
+    const auto rows = tx.exec(select_block_token, notification_id);
+    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "token"));
+}
+
 bool has_blocked_course(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
     return !tx.exec(select_block, user_id, course_id).empty();
@@ -97,7 +108,7 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     tx.exec(lock_counts);
     const auto sender_status = tx.exec(select_sender_status, n.user_id, n.fact, n.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
-        return {"", token};
+        return {"", token, is_student};
     if (!is_student && is_offer && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
     const bool is_counted = !is_student && !is_follow_up(n, sender_status);
@@ -105,7 +116,7 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
         return {"the sender has reached the daily limit"};
     const auto row =
         tx.exec(insert_admitted, n.user_id, n.fact, n.course_id, senders, is_offer, is_counted)[0];
-    return {"", db::get<base::uuid>(row, "token")};
+    return {"", db::get<base::uuid>(row, "token"), is_student};
 }
 
 } // namespace coursegate::telegram_bot

@@ -279,7 +279,7 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         CHECK(staff_fixture::text_of(beginning).find("too long. The limit is 3,000 characters") !=
               std::string::npos);
         const auto rest = co_await w.send_text(author, "the rest");
-        CHECK(staff_fixture::text_of(rest).find("/courses") != std::string::npos);
+        CHECK(staff_fixture::text_of(rest).find("/library") != std::string::npos);
         co_await w.press_button(author, staff_fixture::button_data(beginning, "Rewrite message"));
         const auto again = co_await w.send_text(author, "Short");
         CHECK(again.replies.size() == 2);
@@ -292,6 +292,28 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         const auto nobody = co_await w.press_button(author, "cast_new_5");
         CHECK(staff_fixture::has_button(nobody, "All students: 0"));
     });
+}
+
+TEST_CASE("a guest is a student, but is reached in Telegram only after accepting the course")
+{
+    staff_fixture w;
+    w.add_students(1000, 1003);
+    w.sql(R"(
+    delete from learning.enrolments where stepik_user_id > 1000;
+    insert into guests.guests (guest_id, course_id, email, user_id)
+      select id, 5, email, id from accounts.users where telegram_id in (1000, 1001))");
+    const auto routes = [&] {
+        return w.query_value(R"(
+    select string_agg(concat_ws(' ', chat_id, coalesce(nullif(bot, ''), 'email'), case when is_stranger then 'limited' end), ', ' order by chat_id)
+    from telegram.delivery_routes('{5}', 'everybody', 0, null, null, false, '{main}', true))");
+    };
+    CHECK(routes() == "1000 main, 1001 email limited");
+    // Before the owner's proof, the author could have watched.
+    w.sql(
+        "insert into accounts.watched (course_id, lesson_id, user_id, last_at) select 5, 501, id, '2020-01-01' from accounts.users");
+    CHECK(routes() == "1000 main, 1001 email limited");
+    w.sql("update accounts.watched set last_at = now()");
+    CHECK(routes() == "1000 main, 1001 main");
 }
 
 TEST_CASE("a broadcast leaves out the students who have blocked its course or its author")
@@ -364,7 +386,7 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
     w.sql(R"(
     update accounts.users set first_name = 'Ann', locale = 'en' where telegram_id in (1000, 1001);
     update accounts.users set offers_consent = 'yes', offers_decided_at = now() where telegram_id = 1001;
-    update accounts.users set notice_email = false where telegram_id = 1003;
+    update accounts.users set muted_topics = '{news}' where telegram_id = 1003;
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
       quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time where telegram_id = 1005)");
     const auto mail_to = [&](const std::string& number, const std::string& what) {

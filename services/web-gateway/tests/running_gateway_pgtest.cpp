@@ -91,15 +91,17 @@ create trigger reading after insert or update or delete on fixture.v_structure e
 create trigger reading after insert or update or delete on fixture.v_steps execute function fixture.note_reading();
 )";
 
-// The real views of problems read the fake views, so they are made again behind those.
-constexpr const char* save_problem_views = R"(
-create table fixture.kept_views as select name, pg_get_viewdef(name::regclass) as definition, nth
-from unnest('{learning.v_faults,access.v_faults,accounts.v_faults,catalog.v_open_faults}'::text[]) with ordinality as v (name, nth);
-)";
-constexpr const char* restore_problem_views = R"(
+// Replaces each view in place, so that the views which read it stay. A column that its table lacks is null.
+constexpr const char* read_fixture_tables_sql = R"(
 do $$ declare v record; begin
-    for v in select * from fixture.kept_views order by nth loop
-        execute format('create view %s as %s', v.name, v.definition);
+    for v in select published.oid::regclass as name, fake.oid::regclass as source, string_agg(format('%s::%s as %I',
+            coalesce(quote_ident(f.attname), 'null'), format_type(a.atttypid, a.atttypmod), a.attname), ', ' order by a.attnum) as list
+        from pg_class fake join pg_class published using (relname) join pg_attribute a on a.attrelid = published.oid
+        left join pg_attribute f on f.attrelid = fake.oid and f.attname = a.attname
+        where fake.relnamespace = 'fixture'::regnamespace
+            and published.relnamespace::regnamespace::text in ('learning', 'access', 'telegram') group by 1, 2
+    loop
+        execute format('create or replace view %s as select %s from %s', v.name, v.list, v.source);
     end loop;
 end $$;
 )";
@@ -212,26 +214,7 @@ struct running_gateway::impl
         execute function public.open_bot())");
     }
 
-    void stub_other_slices()
-    {
-        std::string script = fixture_views_sql;
-        script += save_problem_views;
-        const auto& slice = slices::find("web-gateway");
-        auto views = slice.reads;
-        views.emplace_back("access.v_findings"); // read through access.v_faults
-        for (const auto& view : views) {
-            const auto schema = view.substr(0, view.find('.'));
-            const auto name = view.substr(view.find('.') + 1);
-            if (std::string_view(fixture_views_sql).find("fixture." + name + " ") == std::string_view::npos)
-                continue; // the real view stays, and a test fills the tables behind it
-            script += "create schema if not exists " + schema + "; drop view if exists " + view +
-                      " cascade;" + "create view " + view + " as select * from fixture." + name + ";" +
-                      "grant usage on schema " + schema + " to " + slice.role() + "; grant select on " +
-                      view + " to " + slice.role() + ";";
-        }
-        database.sql(
-            script + restore_problem_views + "grant select on catalog.v_open_faults to " + slice.role());
-    }
+    void stub_other_slices() { database.sql(std::string(fixture_views_sql) + read_fixture_tables_sql); }
 
     async::task<reply> send_request(
         std::string method, std::string target, std::string body, header_list headers, bool with_token)

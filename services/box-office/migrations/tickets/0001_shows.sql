@@ -25,6 +25,7 @@ create table shows (
     time_zone text not null, -- IANA name of the zone in which the author typed the time
     is_online boolean not null,
     place text not null default '', -- the venue address; public
+    host text not null default '', -- who presents it; public, like `about`
     join_url text not null default '', -- of an online show; only for those who are admitted
     places integer check (places > 0), -- capacity across ticket types; null: unlimited
     audience text not null default 'tickets' check (audience in ('tickets', 'course')),
@@ -131,9 +132,14 @@ create view v_item_ids as
 
 create view v_goods_actions as select kind_id as item_id, 'My tickets' as action_label from sold_kinds;
 
+create view v_goods_displays as
+    select k.kind_id as item_id, '/events/' || show_id || '/posters/' || s.poster_id as image_path,
+        '/tickets?item=' || k.kind_id as confirmation_path
+    from kinds k join shows s using (show_id) where s.state <> 'draft';
+
 create view v_goods_terms as
     select kind_id as item_id, false as is_once, not is_on_sale as is_paused,
-        'An event ticket. It appears under “Tickets” right after payment.' as about,
+        'You get your ticket right away.' as about,
         'A refund cancels the tickets and releases their seats.' as on_refund
     from sold_kinds;
 
@@ -166,16 +172,9 @@ create view v_shows as
         '/events/' || show_id || '/posters/' || poster_id as poster_path, is_live
     from shows where state <> 'draft';
 
--- This function and all_accounts() have no `security definer`, so that PostgreSQL inlines them in a lookup by user_id.
--- A Stepik ID that an author has merely entered counts in that author's courses alone.
+-- DISTINCT also makes PostgreSQL look up this one course, where a plain join would read the students of all courses.
 create function students_of_course(course bigint) returns table (user_id uuid) language sql stable as $$
-    select s.user_id from learning.v_enrolments e join accounts.v_students s using (stepik_user_id)
-    where e.course_id = course and e.left_at is null
-        and not exists (select from accounts.v_stepik_notes n where n.user_id = s.user_id and course <> all (n.courses))
-$$;
-
-create function all_accounts() returns table (user_id uuid) language sql stable as $$
-    select user_id from accounts.v_students
+    select distinct user_id from accounts.v_course_students where course_id = course and has_access
 $$;
 
 -- This function, buyers_of_item() and students_of_course() have no `security definer`, so that PostgreSQL plans them as

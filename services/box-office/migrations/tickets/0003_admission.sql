@@ -81,13 +81,6 @@ create function is_visible_to(s shows, person uuid) returns boolean language sql
         or exists (select from tickets.tickets t where t.holder_id = person and t.show_id = s.show_id))
 $$;
 
--- Who has "Events" in the menu.
-create view v_invited as
-    select user_id from all_accounts()
-    where exists (select from shows where state = 'announced' and ends_at > now() and audience = 'tickets')
-    union all select c.user_id from shows s cross join students_of_course(s.course_id) c
-    where s.state = 'announced' and s.ends_at > now() and s.audience = 'course';
-
 create view shows_today as
     select 'shows' as kind, array[course_id] as courses, created_at as since, null::text as path, null::text as currency,
         null::bigint as amount
@@ -98,21 +91,17 @@ create view shows_today as
     from shows s where s.state = 'cancelled' and exists (select from tickets t join kinds k using (kind_id)
         where t.show_id = s.show_id and t.state = 'valid' and k.amount > 0);
 
--- Runs as its owner, as a view does: a view here can't name those of other slices, which may be migrated later.
-create function admitted_by_course(course bigint, audience text) returns table (user_id uuid, why text)
-language sql stable security definer set search_path = tickets, pg_temp as $$
-    select user_id, 'staff' from accounts.v_roles where course_id = course and role = 'author'
-    union select user_id, 'staff' from accounts.v_team_members where course_id = course
-    union all select user_id, 'course' from students_of_course(course) where audience = 'course'
-$$;
-
 -- Who is admitted to a show, a row for each reason: `why` is ticket, course, season or staff. The link of an online
 -- show with limited seats is for those who have taken a seat.
 create view v_admitted as
     select t.show_id, t.holder_id as user_id, 'ticket' as why
     from tickets t join shows s using (show_id) where t.state = 'valid' and t.holder_id is not null and s.state = 'announced'
     union all select s.show_id, a.user_id, a.why
-    from shows s cross join admitted_by_course(s.course_id, s.audience) a
+    from shows s cross join lateral (
+        select user_id, 'staff' as why from accounts.v_roles where course_id = s.course_id and role = 'author'
+        union select user_id, 'staff' from accounts.v_team_members where course_id = s.course_id
+        union select user_id, 'course' from accounts.v_course_students
+            where course_id = s.course_id and has_access and s.audience = 'course') a
     where s.state = 'announced' and (a.why = 'staff' or not s.is_online or s.places is null)
     union all select s.show_id, h.user_id, 'season'
     from shows s join shows_without_pass using (show_id) cross join season_holders(s) h where s.state = 'announced';
@@ -120,7 +109,8 @@ create view v_admitted as
 create view v_listing_guests as
     select k.kind_id as item_id, g.user_id from kinds k join shows s using (show_id)
     cross join lateral (select user_id from season_holders(s)
-        union all select user_id from students_of_course(s.course_id) where s.audience = 'course') g
+        union select user_id from accounts.v_course_students
+            where course_id = s.course_id and has_access and s.audience = 'course') g
     where k.is_pass and s.state = 'announced' and s.ends_at > now();
 
 create function buyers_of_item(item uuid) returns table (user_id uuid, since timestamptz, until timestamptz, order_id uuid)

@@ -43,9 +43,8 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
     where s.state <> 'draft' and s.ends_at > now() - interval '1 year' and s.show_id in (
         select t.show_id from tickets.tickets t join tickets.shows c using (show_id)
         where t.holder_id = $1 and (t.state = 'valid' or (c.state = 'cancelled' and t.returned_at >= c.timed_at))
-        union select c.show_id from accounts.v_students u join learning.v_enrolments e using (stepik_user_id)
-        join tickets.shows c using (course_id) where u.user_id = $1 and e.left_at is null and c.audience = 'course'
-            and tickets.is_visible_to(c, $1)
+        union select c.show_id from accounts.v_course_students u join tickets.shows c using (course_id)
+        where u.user_id = $1 and u.has_access and c.audience = 'course'
         union select c.show_id from billing.v_bought_goods b
         join tickets.kinds k on k.kind_id = b.item_id and k.season is not null
         join tickets.shows c on b.since < c.ends_at and b.until > c.starts_at

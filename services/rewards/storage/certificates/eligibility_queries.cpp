@@ -68,9 +68,9 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
 // The names of the students who may still earn the design's certificate.
 constexpr db::statement select_student_names{"rewards.names_of_students", R"(
     select distinct n.first_name || ' ' || n.last_name as name
-    from learning.v_enrolments e join accounts.v_students s using (stepik_user_id) join accounts.v_names n using (user_id)
+    from accounts.v_user_enrolments e join accounts.v_names n using (user_id)
     where e.course_id = any($2::bigint[]) and (e.stepik_user_id in (select * from rewards.excluded_users($2))) is not true
-      and not exists (select from rewards.certificates c where c.design_id = $1::uuid and c.user_id = s.user_id))"};
+      and not exists (select from rewards.certificates c where c.design_id = $1::uuid and c.user_id = e.user_id))"};
 
 constexpr db::statement select_exam_on_document{
     "rewards.select_exam_on_document", "select title, pass_percent from rewards.exams where exam_id = $1"};

@@ -18,12 +18,12 @@ constexpr db::statement select_pending_certificates{"holdings.prospects", R"(
     select d.design_id, c.code from designs d
     left join certificates c on c.design_id = d.design_id and c.user_id = $1
     where d.is_on and (c.state = 'earned' or c.state is null and exists (
-      select from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
-      where s.user_id = $1 and e.course_id = any (d.courses)))
+      select from accounts.v_course_students s where s.user_id = $1 and s.course_id = any (d.courses)
+      union all select from accounts.v_user_enrolments e where e.user_id = $1 and e.course_id = any (d.courses)))
     order by c.code is null, d.created_at, d.design_id)"};
 
-constexpr db::statement select_reserved_path{"holdings.reserved_path",
-    "select path from access.v_reserved_courses where course_id = $1 and path <> '' order by since limit 1"};
+constexpr db::statement select_sales_page{
+    "holdings.sales_page", "select path from catalog.v_sales_pages where course_id = $1 limit 1"};
 
 constexpr db::statement select_signature_png{
     "holdings.signature", "select png from signature_pictures where sha256 = $1"};
@@ -52,7 +52,7 @@ own_certificates load_own_certificates(db::transaction& tx, const base::uuid& us
 
 std::string course_enrollment_url(db::transaction& tx, std::int64_t course_id)
 {
-    const auto rows = tx.exec(select_reserved_path, course_id);
+    const auto rows = tx.exec(select_sales_page, course_id);
     return rows.empty() ? courses::stepik_course_link(course_id) : db::get<std::string>(rows[0], "path");
 }
 

@@ -30,6 +30,7 @@ create table enrolments (
 ) with (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.1);
 -- Authors' pages count who has studied today and who has left, without reading every student.
 create index enrolments_by_visit on enrolments (course_id, last_viewed);
+create index enrolments_by_student on enrolments (stepik_user_id);
 create index enrolments_left on enrolments (course_id) where left_at is not null;
 create index enrolments_active on enrolments (course_id, results_changed_at) where results_changed_at is not null;
 

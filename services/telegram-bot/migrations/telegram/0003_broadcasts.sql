@@ -83,23 +83,6 @@ create table told_occasions (
     primary key (user_id, course_id, occasion)
 );
 
--- Who gets a broadcast. `number` is days for the kind 'quiet', and a lesson's id for 'passed' and 'unpassed'.
-create function audience(of_bot text, course bigint, kind text, number bigint)
-returns table (chat_id bigint, user_id uuid) language sql stable as $$
-    select c.chat_id, s.user_id from learning.v_enrolments e
-    join accounts.v_students s on s.stepik_user_id = e.stepik_user_id and not exists (
-        select from accounts.v_stepik_notes n where n.user_id = s.user_id and e.course_id <> all (n.courses))
-    join accounts.v_notice_settings n on n.user_id = s.user_id and n.by_telegram
-    join telegram.chats c on c.bot = of_bot and c.chat_id = s.telegram_id and not c.is_group and c.gone_at is null
-    where e.course_id = course and e.left_at is null and not e.is_teacher
-        and not exists (select from catalog.v_access_ends a where a.course_id = e.course_id and a.access_until <= now())
-        and (audience.kind = 'everybody'
-            or (audience.kind = 'quiet'
-                and coalesce(e.last_viewed, e.date_joined, '-infinity') < now() - number * interval '1 day')
-            or (audience.kind in ('passed', 'unpassed') and (audience.kind = 'passed') = exists (
-                select from learning.v_lesson_state l where l.course_id = e.course_id
-                    and l.stepik_user_id = e.stepik_user_id and l.lesson_id = number and l.passed))) $$;
-
 create view v_broadcast_recipients as
     select r.user_id, coalesce(r.course_id, b.course_id) as course_id, b.started_at, r.place,
         -- A cut between words splits no emoji.
@@ -110,19 +93,14 @@ create view v_broadcast_recipients as
         b.broadcast_id
     from broadcast_recipients r join broadcasts b using (broadcast_id);
 
--- The person's enrolment in a course. A Stepik ID that an author entered counts in that author's courses only.
-create function enrolment_of(person uuid, course bigint) returns table (stepik_user_id bigint) language sql stable as $$
-    select e.stepik_user_id from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
-    where s.user_id = person and e.course_id = course
-        and not exists (select from accounts.v_stepik_notes n where n.user_id = person and course <> all (n.courses)) $$;
-
 -- The first lesson that the person has begun and not passed, or else the first that is not passed.
 create function next_lesson_of(person uuid, course bigint) returns table (lesson_id bigint, title text)
 language sql stable as $$
     with lessons as not materialized (
         select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
     progress as not materialized (select * from learning.v_lesson_state where course_id = course
-        and stepik_user_id = (select e.stepik_user_id from telegram.enrolment_of(person, course) e))
+        and stepik_user_id = (select e.stepik_user_id from accounts.v_user_enrolments e
+            where e.user_id = person and e.course_id = course))
     -- The first case is cheap, and it is that of every stuck student. OFFSET keeps it a lookup of the begun lessons.
     select lesson_id, (select coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) from lessons t
         where t.lesson_id = ahead.lesson_id)
@@ -149,14 +127,17 @@ create function finishing_students(course bigint) returns table (stepik_user_id 
 -- and a lesson's id for 'passed' and 'unpassed'. 'stuck' and 'away' are the filters of the site's list of students.
 create function audience_members(courses bigint[], kind text, number bigint, student uuid)
 returns table (user_id uuid, course_id bigint, last_viewed timestamptz, by_enrolment boolean) language sql stable as $$
+    -- All kinds but 'everybody' select by work on Stepik.
     with active as not materialized (
-        select * from learning.v_enrolments e where e.left_at is null and not e.is_teacher and e.course_id = any (courses)),
+        select course_id, user_id, stepik_user_id, true as is_enrolled, since, until, last_viewed
+        from accounts.v_user_enrolments where course_id = any (courses) and not is_teacher and left_at is null),
     -- One branch for each kind: the planner drops the others, and joins the one that is left as a whole.
     chosen as (
-        select * from active where kind = 'everybody'
+        select course_id, user_id, stepik_user_id, is_enrolled, since, until, last_viewed
+        from accounts.v_course_students where course_id = any (courses) and not is_teacher and kind = 'everybody'
         union all
         select * from active
-        where kind = 'quiet' and coalesce(last_viewed, date_joined, '-infinity') < now() - number * interval '1 day'
+        where kind = 'quiet' and coalesce(last_viewed, since) < now() - number * interval '1 day'
         union all
         select * from active e where kind = 'passed' and exists (select from learning.v_lesson_state l
             where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, number, e.stepik_user_id) and l.passed
@@ -173,17 +154,9 @@ returns table (user_id uuid, course_id bigint, last_viewed timestamptz, by_enrol
         select e.* from unnest(courses) c (id) cross join lateral telegram.finishing_students(c.id) f
         join active e on e.course_id = c.id and e.stepik_user_id = f.stepik_user_id where kind = 'finishing'),
     found as (
-        select s.user_id, e.course_id, e.last_viewed, true as by_enrolment from chosen e
-        join accounts.v_students s on s.stepik_user_id = e.stepik_user_id and not exists (
-            select from accounts.v_stepik_notes n where n.user_id = s.user_id and e.course_id <> all (n.courses))
-        where kind <> 'one'
-            and e.course_id not in (select a.course_id from catalog.v_access_ends a where a.access_until <= now())
-            and not exists (select from accounts.v_student_ends a
-                where a.user_id = s.user_id and a.course_id = e.course_id and a.access_until <= now())
-        union all
-        select b.user_id, b.course_id, null, false from accounts.v_buyers b join accounts.v_students s using (user_id)
-        where kind = 'everybody' and b.course_id = any (audience_members.courses) and exists (select from access.v_entitlements t
-            where t.user_id = b.user_id and t.course_id = b.course_id and coalesce(t.until > now(), true))
+        select user_id, course_id, last_viewed, is_enrolled as by_enrolment from chosen
+        -- Access has not ended. With ">" the planner would expect to lose two rows in three.
+        where greatest(coalesce(until, 'infinity'), now()) <> now()
         union all
         select student, audience_members.courses[1], null, false where kind = 'one')
     -- After DISTINCT ON or "nth = 1" the planner would expect a few hundred people, and look each of them up singly.
@@ -191,18 +164,25 @@ returns table (user_id uuid, course_id bigint, last_viewed timestamptz, by_enrol
         partition by user_id order by last_viewed desc nulls last, course_id, by_enrolment desc) as nth from found) f
     where nth <= 1 $$;
 
+-- In plpgsql, so that only the rows that need it pay for it.
+create function has_accepted_course(person uuid, courses bigint[]) returns boolean
+language plpgsql stable set plan_cache_mode = force_generic_plan as $$
+begin
+    return exists (select from accounts.v_course_students where user_id = person and course_id = any (courses) and has_accepted);
+end $$;
+
 -- The people of an audience, and how a broadcast reaches each of them now. `bot`: the first of `bots` that the person
--- talks to, '' for email, null if unreachable. Telegram is for people who are enrolled or have paid: of others the
--- staff know only the email, and a count must not reveal more. `is_stranger`: the person has neither paid nor signed
--- in to an account that an author made. What everybody needs is joined; the subqueries run only for those who need
--- them.
+-- talks to, '' for email, null if unreachable. Telegram is for people who are enrolled, have paid or have accepted a
+-- gift: of others the staff know only the email, and a count must not reveal more. `is_stranger`: one of those others,
+-- or the person has not signed in to an account that an author made. What everybody needs is joined; the subqueries run
+-- only for those who need them.
 create function delivery_routes(courses bigint[], kind text, number bigint, student uuid, writer uuid, is_offer boolean,
     bots text[], has_mail boolean)
 returns table (user_id uuid, course_id bigint, last_viewed timestamptz, chat_id bigint, bot text, is_stranger boolean)
 language sql stable as $$
     select distinct on (r.user_id) r.user_id, r.course_id, r.last_viewed, coalesce(n.telegram_id, 0),
-        case when x.user_id is not null then null
-            when t.bot is not null and n.by_telegram and (k.is_enrolled or k.has_paid) then t.bot
+        case when x.user_id is not null or 'news' = any (n.muted_topics) then null
+            when t.bot is not null and n.by_telegram and (k.is_enrolled or k.has_accepted) then t.bot
             when has_mail and n.by_email and n.email <> '' and (not is_offer or p.wants_offers or exists (
                 select from accounts.v_offer_consents o
                 where o.user_id = r.user_id and o.given_at > coalesce(p.offers_decided_at, '-infinity'))) then ''
@@ -210,7 +190,7 @@ language sql stable as $$
         (not k.is_enrolled or (n.telegram_id is null
             and exists (select from accounts.v_stepik_notes s where s.user_id = r.user_id)
             and not exists (select from accounts.v_emails m where m.user_id = r.user_id and m.proved_at is not null)))
-            and not k.has_paid
+            and not k.has_accepted
     from telegram.audience_members(courses, kind, number, student) r
     left join accounts.v_notice_settings n on n.user_id = r.user_id
     left join accounts.v_readers p on p.user_id = r.user_id and is_offer
@@ -220,8 +200,10 @@ language sql stable as $$
     left join telegram.chats t on t.bot = any (delivery_routes.bots) and t.chat_id = n.telegram_id and not t.is_group and t.gone_at is null
         and (t.bot, r.course_id) not in (select b.name, c.id from telegram.bots b, unnest(delivery_routes.courses) c (id)
             where b.courses <> '{}' and c.id <> all (b.courses))
-    cross join lateral (select r.by_enrolment or exists (select from telegram.enrolment_of(r.user_id, r.course_id)) as is_enrolled,
-        exists (select from accounts.v_buyers b where b.user_id = r.user_id and b.course_id = r.course_id) as has_paid) k
+    cross join lateral (select r.by_enrolment or exists (select from accounts.v_user_enrolments e
+            where e.user_id = r.user_id and e.course_id = r.course_id) as is_enrolled,
+        exists (select from accounts.v_buyers b where b.user_id = r.user_id and b.course_id = r.course_id)
+            or telegram.has_accepted_course(r.user_id, array[r.course_id]) as has_accepted) k
     order by r.user_id, array_position(delivery_routes.bots, t.bot) $$;
 
 -- The same for one person; always one row.

@@ -43,30 +43,15 @@ create index on channel_shows (show_id);
 create view v_channels as
     select channel_id, bot, chat_id, kind, title, username, can_post, course_id from channels where course_id is not null;
 
--- A course's students on Stepik, with those who have left: leaving takes nothing away.
-create function ever_enrolled(course bigint) returns table (user_id uuid, joined_at timestamptz, is_teacher boolean)
-language sql stable as $$
-    select s.user_id, coalesce(e.date_joined, e.first_seen_at), e.is_teacher
-    from learning.v_enrolments e join accounts.v_students s using (stepik_user_id)
-    where e.course_id = course
-        and not exists (select from accounts.v_stepik_notes n where n.user_id = s.user_id and course <> all (n.courses))
-$$;
-
--- Users with course access now, a row for each reason. In a course for buyers an enrolment counts only if it is older
--- than that rule, and a student's own end does not shorten a purchase: both as for lessons. A revoke ends the course
--- once staff have closed a lesson and no other is open.
+-- Users with course access now, a row for each reason. Leaving on Stepik takes away neither videos nor the channel. A
+-- revoke ends the course once staff have closed a lesson and no other is open.
 create function users_with_course_access(course bigint) returns table (user_id uuid, until timestamptz)
 language sql stable as $$
-    select h.user_id, t.until
-    from (select e.user_id, o.access_until as until from telegram.ever_enrolled(course) e
-            left join accounts.v_student_ends o on o.user_id = e.user_id and o.course_id = course
-            where e.is_teacher or not exists (select from access.v_reserved_courses r
-                where r.course_id = course and r.since <= e.joined_at)
-        union all select user_id, until from access.v_entitlements
-            where course_id = course and lesson_id is null and source is distinct from 'canary' and since <= now()) h
-    cross join lateral (select least(h.until,
-        (select access_until from catalog.v_access_ends a where a.course_id = course)) as until) t
-    where coalesce(t.until > now(), true)
+    select h.user_id, h.until
+    from (select user_id, until, has_access from accounts.v_course_students where course_id = course
+        union select user_id, until, has_access from accounts.v_user_enrolments
+            where course_id = course and left_at is not null) h
+    where h.has_access
         and not exists (select from access.v_lesson_decision d
             where d.user_id = h.user_id and d.course_id = course and d.reason = 'closed_by_hand'
                 and not exists (select from access.v_lesson_decision o where o.user_id = d.user_id and o.course_id = course and o.open))
@@ -100,7 +85,9 @@ language sql stable as $$
     union all select g.channel_id, a.user_id, 'show', g.show_id::text, g.until
     from telegram.shows_granting_channels() g join telegram.v_attendees a using (show_id) where a.why in ('ticket', 'season')
     union all select g.channel_id, e.user_id, 'show', g.show_id::text, g.until
-    from telegram.shows_granting_channels() g cross join telegram.ever_enrolled(g.course_id) e where g.is_free_for_students
+    from telegram.shows_granting_channels() g cross join lateral (
+        select distinct user_id from accounts.v_course_students where course_id = g.course_id and has_access) e
+    where g.is_free_for_students
     union all select c.channel_id, r.user_id, 'staff', c.course_id::text, null
     from telegram.channels c join accounts.v_roles r on r.course_id = c.course_id or r.role = 'admin'
     where c.course_id is not null and r.role in ('author', 'admin')
@@ -234,13 +221,16 @@ create view v_goods as
 
 create view v_goods_actions as select item_id, 'Join channel' as action_label from v_goods;
 
+create view v_goods_displays as
+    select item_id, null::text as image_path, '/channels?item=' || item_id as confirmation_path from v_goods;
+
 -- These IDs are taken even before billing is enabled.
 create view v_item_ids as select channel_id as item_id, null::text as owner from channels;
 
 create view v_goods_terms as
     select channel_id as item_id, null::boolean as is_once,
         not (course_id is not null and username is null and can_invite and can_restrict) as is_paused,
-        'Access to a private Telegram channel or group for one Telegram account. After payment, join from “My channels”.' as about,
+        'Access to a private Telegram channel or group for one Telegram account. You can join right after payment.' as about,
         'A refund ends access to the Telegram channel.' as on_refund
     from channels;
 

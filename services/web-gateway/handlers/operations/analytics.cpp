@@ -53,6 +53,7 @@ struct analytics_builder : page_translator
         nlohmann::json out;
         out["course_id"] = c.id;
         out["course_title"] = c.name();
+        out["student_count"] = number(n.students);
         out["enrolled"] = number(n.enrolled);
         out["active"] = number(n.active);
         out["lessons"] = nlohmann::json::array();
@@ -429,6 +430,7 @@ async::task<http::response> analytics_route(gateway& g, api_call& c)
     const auto found = co_await g.db.snapshot(body);
     nlohmann::json out;
     out["course_id"] = course_id;
+    out["students"] = found.students;
     out["enrolled"] = found.enrolled;
     out["active"] = found.active;
     out["lessons"] = nlohmann::json::array();

@@ -163,14 +163,16 @@ language sql stable as $$
         or exists (select from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
             and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
         or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses))
+        -- A buyer without a video yet. The first test is cheap for all accounts at once; OFFSET keeps the second a lookup.
+        or (exists (select from access.v_entitlements t where t.user_id = u.id and t.course_id = any (courses))
+            and exists (select from accounts.v_buyers b where b.user_id = u.id and b.course_id = any (courses) offset 0))
         or (u.created_by = creator and accounts.creator_has_access(u))) $$;
 
 -- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave
 -- doesn't count: with an invitation an author could else keep the student's own author from helping. Merging turns the
 -- other account's lessons into grants manually, which say nothing of whose student somebody is.
 create function courses_of_student(person uuid) returns table (course_id bigint) language sql stable as $$
-    select e.course_id from accounts.users u join learning.v_enrolments e using (stepik_user_id)
-    where u.id = person and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+    select e.course_id from accounts.v_user_enrolments e where e.user_id = person
     union select g.course_id from access.v_grants g
     where g.user_id = person and g.entitled_by is null and g.cause not in ('manual', 'always')
     union select g.course_id from accounts.users j join access.v_grants g on g.user_id = j.id

@@ -15,13 +15,17 @@ namespace {
 
 constexpr db::statement select_people{"learning.count_people", R"(
     select count(*)::int as enrolled,
-      count(*) filter (where last_viewed > now() - interval '7 days')::int as active
+      count(*) filter (where last_viewed > now() - interval '7 days')::int as active,
+      (select count(distinct user_id)::int from accounts.v_course_students s where course_id = $1 and not is_enrolled
+        and not exists (select from accounts.v_user_enrolments e
+          where e.course_id = $1 and e.user_id = s.user_id and e.left_at is null)) as not_enrolled
     from learning.v_enrolments where course_id = $1 and left_at is null and not is_teacher)"};
 
-// Unenrolled students and teachers are not counted.
+// Former students and teachers are not counted.
 constexpr db::statement select_lessons{"learning.count_lessons", R"(
     with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrolments e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+        and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id))
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher))
     select s.lesson_id, s.lesson_title, s.module_title, s.gradable_steps > 0 as passable,
       exists (select 1 from catalog.lesson_media m where m.course_id = s.course_id
@@ -43,7 +47,8 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
 // ORDER BY has them dropped in the order of the index, without a hash table.
 constexpr db::statement select_opened{"access.count_opened_lessons", R"(
     with others as materialized (select u.id as user_id from learning.v_enrolments e join accounts.users u using (stepik_user_id)
-      where e.course_id = $1 and (e.left_at is not null or e.is_teacher))
+      where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
+        and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id)))
     select s.lesson_id, (select count(*)::int from (select distinct user_id from access.v_grants g
           where g.course_id = $1 and g.lesson_id = s.lesson_id and g.state = 'confirmed' order by user_id) g
         where not exists (select from others o where o.user_id = g.user_id)) as people
@@ -105,6 +110,7 @@ course_stats load_course_stats(
     course_stats out;
     const auto people_row = tx.exec(select_people, course_id)[0];
     out.enrolled = db::get<int>(people_row, "enrolled");
+    out.students = out.enrolled + db::get<int>(people_row, "not_enrolled");
     out.active = db::get<int>(people_row, "active");
     std::map<std::int64_t, int> opened;
     for (const auto& r : tx.exec(select_opened, course_id))

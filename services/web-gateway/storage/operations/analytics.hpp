@@ -33,6 +33,7 @@ struct lesson_stats
 
 struct course_stats
 {
+    int students = 0; // also buyers and guests who are not enrolled
     int enrolled = 0;
     int active = 0;                    // seen on Stepik within seven days
     std::vector<lesson_stats> lessons; // in course order, without vanished lessons

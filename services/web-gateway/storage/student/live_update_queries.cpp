@@ -25,10 +25,7 @@ constexpr db::statement select_facts{"accounts.facts_of_reader", R"(
     from (values ($1::uuid, $2::bigint)) as r (user_id, age)
     left join accounts.v_students u on u.user_id = r.user_id
     cross join lateral (select array(select c.course_id from catalog.courses c
-      where exists (select from learning.v_enrolments e
-          where e.course_id = c.course_id and e.stepik_user_id = u.stepik_user_id
-            and not exists (select from accounts.v_stepik_notes n
-              where n.user_id = u.user_id and e.course_id <> all (n.courses)))
+      where exists (select from accounts.v_user_enrolments e where e.course_id = c.course_id and e.user_id = $1)
         or exists (select from access.v_grants g where g.course_id = c.course_id and g.user_id = r.user_id)
     ) as courses) its)"};
 

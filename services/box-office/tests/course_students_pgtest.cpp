@@ -1,0 +1,51 @@
+// Tests who is admitted to an event for the students of a course.
+#include "tests/fixture.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace coursegate::box_office::tests {
+
+TEST_CASE("an event for students admits the enrolled, buyers and guests while they have access", "[shows]")
+{
+    school s;
+    const auto page = "/events/" + base::to_string(s.add_show("audience = 'course', is_live = true").show_id);
+    const auto buyer = s.add_person("buyer");
+    const auto lesson_buyer = s.add_person("lesson");
+    for (const auto* name :
+        {"early", "late", "left", "noted", "guest", "expired", "future", "other", "canary"})
+        s.add_person(name);
+    s.stub_billing_view("v_entitlements");
+    s.stub_billing_view("v_reserved_courses");
+    s.sql(R"(
+    update accounts.users set stepik_user_id = array_position('{early,late,left,noted}', first_name),
+      stepik_courses = case when first_name = 'noted' then '{6}'::bigint[] end;
+    insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by, left_at)
+      select 5, n, now(), case n when 1 then '2020-01-01' else now() end, false, gen_random_uuid(), case n when 3 then now() end
+      from generate_series(1, 4) n;
+    insert into guests.guests (guest_id, course_id, email, user_id)
+      select id, 5, email, id from accounts.users where first_name = 'guest';
+    insert into billing.test_v_entitlements (user_id, course_id, lesson_id, since, until, source)
+      select id, course, lesson, since, until, first_name from accounts.users join (values
+        ('buyer', 5, null, now(), null), ('lesson', 5, 501, now(), null), ('expired', 5, null, now(), now()),
+        ('future', 5, null, 'infinity', null), ('other', 6, null, now(), null), ('canary', 5, null, now(), null))
+        e (first_name, course, lesson, since, until) using (first_name))");
+    const auto names_in = [&](const std::string& view) {
+        return s.query_value(
+            "select coalesce(string_agg(first_name, ' ' order by first_name), '') from tickets." + view +
+            " join accounts.users on id = user_id where why = 'course'");
+    };
+    CHECK(names_in("v_admitted") == "buyer early guest late");
+    CHECK(names_in("v_stream_rights") == "buyer early guest late");
+    CHECK(s.gateway.get(buyer, page).status == 200);
+    CHECK_THAT(s.gateway.get(buyer, "/events").text, Catch::Contains("Open evening"));
+    CHECK(s.gateway.get(lesson_buyer, page).status == 404);
+
+    s.sql("insert into billing.test_v_reserved_courses (course_id, since) values (5, '2021-01-01')");
+    CHECK(names_in("v_stream_rights") == "buyer early guest");
+    s.sql("insert into accounts.student_ends select id, 5, now() from accounts.users");
+    CHECK(names_in("v_stream_rights") == "buyer guest");
+    s.sql("update catalog.courses set access_until = now()");
+    CHECK(names_in("v_stream_rights").empty());
+}
+
+} // namespace coursegate::box_office::tests
