@@ -32,17 +32,6 @@ int task_count_of(const access_trail& t)
     return t.progress ? t.progress->steps_total : t.lesson.gradable_steps;
 }
 
-// Marks the lessons without tasks that count as done, and counts the lessons of each module.
-void count_done_lessons(course_view& c)
-{
-    for (auto& m : c.modules)
-        for (auto& l : m.lessons) {
-            if (l.tasks == 0)
-                l.is_done = l.video.is_watched || m.progress.is_complete() || c.progress.is_complete();
-            m.done += l.is_done ? 1 : 0;
-        }
-}
-
 // The grant that closed last because its entitlement had ended; null: none did.
 const trail_grant* last_expired_grant(const student_course& c)
 {
@@ -214,8 +203,8 @@ private:
             auto& m = out.modules.back();
             const auto& shown = m.lessons.emplace_back(build_lesson_view(l));
             add_card_candidate(l, shown, first);
-            count_progress(l, m.progress);
-            count_progress(l, out.progress);
+            m.progress.add(l);
+            out.progress.add(l);
             whole.in_progress = whole.in_progress || l.seen == display_state::moving;
         });
         out.card = choose_next_step_card(first);
@@ -231,12 +220,26 @@ private:
                         l.expanded = l.lesson_id != out.card->lesson.lesson_id;
                     }
         for (auto& m : out.modules)
-            m.progress.label = progress_text(m.progress);
+            m.progress.label = m.progress.summary(tr_);
         if (!out.modules.empty())
-            out.progress.label = progress_text(out.progress);
-        count_done_lessons(out);
+            out.progress.label = out.progress.summary(tr_);
+        add_stepik_benefit(c, out);
         add_expired_access(c, out);
         return out;
+    }
+
+    void add_stepik_benefit(const student_course& c, course_view& out) const
+    {
+        // The card of a locked lesson already says what to do.
+        if (c.enrolment || (out.card && out.card->lesson.state == display_state::locked))
+            return;
+        const bool is_linked = view_.student.stepik_user_id && !must_connect(c);
+        if (!is_linked && link_stepik_.empty())
+            return;
+        out.stepik_benefit = stepik_benefit_text(tr_, c);
+        out.stepik_action = text(is_linked ? say("Enroll on Stepik") : say("Connect Stepik"));
+        out.stepik_link = is_linked ? stepik_course_link(c.course.id)
+                                    : std::string(must_connect(c) ? connect_stepik_path : link_stepik_);
     }
 
     void add_expired_access(const student_course& c, course_view& out) const
@@ -271,14 +274,6 @@ private:
         out.module_id = first.module_id;
         out.title = first.module_title.empty() ? std::to_string(first.module_id) : first.module_title;
         return out;
-    }
-
-    static void count_progress(const visible_lesson& l, progress_view& in)
-    {
-        const bool counts = counts_for_finishing(l.t.lesson.gradable_steps, l.t.lesson.vanished);
-        in.passable += counts ? 1 : 0;
-        in.passed += counts && l.t.progress && l.t.progress->passed ? 1 : 0;
-        in.open += l.seen == display_state::open ? 1 : 0;
     }
 
     lesson_view build_lesson_view(const visible_lesson& l) const
@@ -330,13 +325,6 @@ private:
         if (std::any_of(view_.courses.begin(), view_.courses.end(), has_it))
             out += "?course=" + std::to_string(t.course.id);
         return out;
-    }
-
-    std::string progress_text(const progress_view& p) const
-    {
-        auto out = plural(say("Passed {passed} of {n} lesson"), say("Passed {passed} of {n} lessons"),
-            p.passable, {{"passed", tr_.number(p.passed)}});
-        return out + " · " + plural(say("{n} video unlocked"), say("{n} videos unlocked"), p.open);
     }
 
     std::string last_sync_text(const student_course& c) const

@@ -63,7 +63,7 @@ TEST_CASE("the dashboard shows each lesson's state, the reason and the next step
     CHECK(page.contains("stroke-dasharray=\"2 3\""));
     CHECK(page.contains("Progress synced 3 minutes ago."));
     CHECK(page.contains("<span class=\"facts whole\">2 of 2</span>")); // of module "Basics"
-    CHECK(page.contains("<span class=\"facts\">0 of 2</span>"));       // of module "More": all that is listed
+    CHECK(page.contains("<span class=\"facts\">0 of 1</span>"));       // the modules add up to the ring
 
     const auto hello = lesson_html(page, 501);
     CHECK(has(hello, "data-state=\"open\""));
@@ -114,6 +114,38 @@ TEST_CASE("the next action is on top, and only the current module is expanded")
     CHECK(done.contains("Course completed!"));
     CHECK(has(course_card_html(done), "action=\"/lessons/501/watch\"")); // nobody has seen it yet
     CHECK(done.contains("<details class=\"module\" id=\"module-5-51\">"));
+}
+
+TEST_CASE("without an enrolment, progress counts the lessons that were watched to the end")
+{
+    classroom c;
+    c.sign_in();
+    for (const int lesson : {502, 503, 504})
+        c.set_grant(lesson, "confirmed", "now()");
+    c.g.sql(R"(
+    delete from fixture.v_enrolments; delete from fixture.v_lesson_state;
+    insert into fixture.v_entitlements select 'shop', id, 5, null, now(), null, 'order' from accounts.users where stepik_user_id = 900;
+    insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at)
+      select user_id, 5, n, 1, case when n <> 502 then now() end from fixture.v_entitlements, generate_series(501, 503) n)");
+    const auto count_in_lists = [&] {
+        return c.g.query_value(
+            "select passed || ' of ' || lessons from accounts.course_progress(5, '" + c.anna + "', null)");
+    };
+    const auto page = c.dashboard();
+    CHECK(page.contains("Watched 2 of 4 lessons"));
+    CHECK(page.contains("stroke-dasharray=\"2 4\""));
+    CHECK(page.contains("<span class=\"facts\">1 of 2</span>"));
+    CHECK(page.contains("With Stepik, you can also solve tasks and have them checked."));
+    CHECK(page.contains(">Enroll on Stepik</a>"));
+    CHECK(count_in_lists() == "2 of 4");
+    const auto numbers = c.g.call("GET", "/v1/courses/5/numbers");
+    CHECK(numbers.at("/students") == "1");
+    CHECK(numbers.at("/enrolled") == "0");
+
+    c.g.sql(
+        "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 501, 2, 'EEEEEEEE')");
+    CHECK(c.dashboard().contains("Watched 1 of 4 lessons"));
+    CHECK(count_in_lists() == "1 of 4");
 }
 
 TEST_CASE("the purchase prompt appears once with a shop button, and not for earlier students")
@@ -175,8 +207,8 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     CHECK(c.dashboard().contains("data-moment=\"m5-51\"><rect width=\"0\""));
 
     c.g.sql("update fixture.v_lesson_state set passed = true, steps_passed = 2 where lesson_id = 504");
-    CHECK(marks(503) == "passed -"); // it has no tasks, and its module has none left
-    CHECK(c.dashboard().contains("data-moment=\"m5-51\" data-reached><rect width=\"2\""));
+    CHECK(marks(503) == "- -"); // it has no tasks, so it does not count
+    CHECK(c.dashboard().contains("data-moment=\"m5-51\" data-reached><rect width=\"1\""));
 }
 
 TEST_CASE("after a refund the card says when the access ended, and offers to buy again")
@@ -234,16 +266,16 @@ TEST_CASE("the dashboard speaks the student's language, whatever the browser pre
     const auto page = c.dashboard();
     if (language == "ru") {
         CHECK(page.contains("<html lang=\"ru\">"));
-        CHECK(page.contains("<title>Мои курсы · Coursegate</title>"));
+        CHECK(page.contains("<title>Главная · Coursegate</title>"));
         CHECK(page.contains("Пройдено 2 из 3 уроков · 1 видео открыто"));
-        CHECK(page.contains("<span class=\"facts\">0 из 2</span>"));
+        CHECK(page.contains("<span class=\"facts\">0 из 1</span>"));
         CHECK(page.contains("Обновлено 3 минуты назад."));
         CHECK(has(lesson_html(page, 504), "Пока решено 1 из 2."));
         CHECK(has(lesson_html(page, 501), "aria-label=\"открыто\""));
     }
     else {
         CHECK(page.contains("<html lang=\"uk\">"));
-        CHECK(page.contains("<title>Мої курси · Coursegate</title>"));
+        CHECK(page.contains("<title>Головна · Coursegate</title>"));
         CHECK(page.contains("Пройдено 2 з 3 уроків · 1 відео відкрито"));
         CHECK(page.contains("Оновлено 3 хвилини тому."));
         CHECK(has(lesson_html(page, 502), "aria-label=\"відкривається\""));
@@ -592,7 +624,7 @@ TEST_CASE("the home page, assets and 404 pages are served")
     const auto nowhere = c.b.get("/nowhere", {{"Accept-Language", "uk"}});
     CHECK(nowhere.status == 404);
     CHECK(nowhere.header("Content-Type") == "text/html; charset=utf-8");
-    CHECK(nowhere.contains("Тут нічого немає"));
+    CHECK(nowhere.contains("Сторінку не знайдено"));
     CHECK(c.b.post("/dashboard", {}).status == 405);
     CHECK(c.b.get("/v1/nowhere").header("Content-Type") == "application/json; charset=utf-8");
 

@@ -30,14 +30,6 @@ std::string module_title(const courses::lesson& l)
     return l.module_title.empty() ? std::to_string(l.module_id) : l.module_title;
 }
 
-void add_to_progress(const courses::visible_lesson& l, outlined_progress& in)
-{
-    const bool has_tasks = l.t.lesson.gradable_steps > 0;
-    in.passable += has_tasks ? 1 : 0;
-    in.passed += has_tasks && l.t.progress && l.t.progress->passed ? 1 : 0;
-    in.open += l.seen == display_state::open ? 1 : 0;
-}
-
 } // namespace
 
 std::string_view lesson_icon(const outlined_lesson& l)
@@ -51,13 +43,6 @@ std::string_view lesson_icon(const outlined_lesson& l)
         break;
     }
     return l.lacks_video ? "▫️" : "🔒";
-}
-
-std::string outlined_progress::summary(const texts::localizer& v) const
-{
-    return v.plural(say("Passed {passed} of {n} lesson"), say("Passed {passed} of {n} lessons"), passable,
-               {{"passed", v.number(passed)}}) +
-           " · " + v.plural(say("{n} video unlocked"), say("{n} videos unlocked"), open);
 }
 
 const outlined_module* outline::find_module(std::int64_t id) const
@@ -98,6 +83,7 @@ outline build_outline(
     out.course_id = c.course.id;
     out.title = c.course.name();
     out.end = courses::access_expiry_text(v, c);
+    out.stepik_benefit = courses::stepik_benefit_text(v, c);
     out.certificate = courses::make_certificate_view(v, c.certificate);
     const bool can_do_something = all.student.stepik_user_id || all.student.must_connect_for(c.course.id);
     courses::for_each_lesson(all, c, [&](const courses::visible_lesson& l) {
@@ -109,8 +95,8 @@ outline build_outline(
         }
         auto& m = out.modules.back();
         m.lessons.push_back(to_outlined_lesson(l));
-        add_to_progress(l, m.progress);
-        add_to_progress(l, out.progress);
+        m.progress.add(l);
+        out.progress.add(l);
         if (!out.unwatched && l.seen == display_state::open && !l.t.media.empty() &&
             !courses::make_video_view(l.t, true).is_watched)
         {

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "coursegate/courses/certificate_view.hpp"
-#include "coursegate/courses/student_snapshot.hpp"
+#include "coursegate/courses/progress.hpp"
 #include "coursegate/texts/localizer.hpp"
 
 #include <cstdint>
@@ -28,20 +28,11 @@ struct outlined_lesson
 // ✅ passed and unlocked, 🔓 unlocked, ⏳ unlocking, 🔒 locked, ▫️ no video yet
 std::string_view lesson_icon(const outlined_lesson& l);
 
-struct outlined_progress
-{
-    std::int64_t passed = 0;
-    std::int64_t passable = 0; // a lesson without tasks can't be passed
-    std::int64_t open = 0;
-    std::string summary(const texts::localizer& v) const; // "Passed 3 of 5 lessons · 4 videos unlocked"
-    bool is_complete() const { return passable > 0 && passed == passable; }
-};
-
 struct outlined_module
 {
     std::int64_t id = 0;
     std::string title;
-    outlined_progress progress;
+    courses::progress_count progress;
     std::vector<outlined_lesson> lessons;
 };
 
@@ -70,7 +61,8 @@ struct outline
     std::int64_t course_id = 0;
     std::string title;
     std::string end; // as courses::access_expiry_text says it
-    outlined_progress progress;
+    courses::progress_count progress;
+    std::string stepik_benefit; // as courses::stepik_benefit_text says it
     std::vector<outlined_module> modules;
     std::optional<lesson_card> next{};      // the first lesson that waits for the student to do something
     std::optional<lesson_card> unwatched{}; // the first unlocked lesson not watched to the end

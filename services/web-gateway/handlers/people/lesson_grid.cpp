@@ -5,6 +5,7 @@
 
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/access_trail.hpp"
+#include "coursegate/courses/progress.hpp"
 #include "coursegate/courses/video_view.hpp"
 
 #include <nlohmann/json.hpp>
@@ -155,8 +156,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     out["modules"] = nlohmann::json::array();
     out["lessons"] = nlohmann::json::array();
     std::int64_t module = 0;
-    int passed = 0;
-    int passable = 0;
+    courses::progress_count progress;
     std::array<bool, cell_styles.size()> seen{};
     for_each_lesson(v, c, [&](const visible_lesson& l) {
         const auto& about = l.t.lesson;
@@ -164,8 +164,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
             module = about.module_id;
             out["modules"].push_back({{"module_id", module}, {"module_title", about.module_title}});
         }
-        passable += about.gradable_steps > 0 ? 1 : 0;
-        passed += about.gradable_steps > 0 && l.t.progress && l.t.progress->passed ? 1 : 0;
+        progress.add(l);
         const auto& kind = cell_style_of(l);
         for (std::size_t i = 0; i < cell_styles.size(); ++i)
             seen[i] = seen[i] || cell_styles[i].name == kind.name;
@@ -196,8 +195,8 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         panel["any_missing"] = !panel["missing"].empty();
         panel["is_closed"] = l.seen == display_state::locked;
     });
-    if (passable > 0)
-        out["pace"] = {{"passed", passed}, {"lessons", passable}};
+    if (progress.passable > 0)
+        out["pace"] = {{"passed", progress.passed}, {"lessons", progress.passable}};
     if (c.enrolment)
         out["seen"] = format_last_seen(tr, c.enrolment->last_viewed);
     out["legend"] = nlohmann::json::array();

@@ -20,7 +20,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
       s.lesson_title, s.steps_passed, s.steps_total
     from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
-        u.stepik_user_id, u.stepik_courses
+        u.stepik_user_id
       from accounts.students_in_scope($1, $2, $3) u
       where ($4::text is null or accounts.user_search_text(u) ilike $4 collate "und-x-icu"
           or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
@@ -35,18 +35,15 @@ constexpr db::statement select_people{"accounts.list_people", R"(
       order by u.id desc limit $9) u
     left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed,
         coalesce(e.last_viewed > now() - interval '14 days', false)
-        and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days'
+        and e.since < now() - interval '7 days'
         and exists (select from learning.v_lesson_state l where l.course_id = e.course_id
           and l.stepik_user_id = e.stepik_user_id and not l.passed and l.steps_passed > 0)
         and not exists (select from learning.v_lesson_state l where l.course_id = e.course_id
           and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days') as is_stuck
-      from learning.v_enrolments e where e.course_id = any ($2) and e.stepik_user_id = u.stepik_user_id
-        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)) and e.left_at is null and not e.is_teacher
-      order by is_stuck desc, e.last_viewed desc nulls last limit 1) c on true
-    left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed
-      from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id
-        and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id
-      where s.course_id = c.course_id and not s.vanished and s.gradable_steps > 0) p on true
+      from accounts.v_course_students e where e.course_id = any ($2) and e.user_id = u.id and not e.is_teacher
+      order by is_stuck desc, e.last_viewed desc nulls last, e.is_enrolled desc, e.course_id limit 1) c on true
+    left join accounts.v_user_enrolments n on n.user_id = u.id and n.course_id = c.course_id
+    cross join accounts.course_progress(c.course_id, u.id, n.stepik_user_id) p
     left join lateral (select s.lesson_title, l.steps_passed, l.steps_total from learning.v_lesson_state l
       join learning.v_structure s on s.course_id = l.course_id and s.lesson_id = l.lesson_id
       where l.course_id = c.course_id and l.stepik_user_id = c.stepik_user_id and not l.passed and l.steps_passed > 0
@@ -63,10 +60,7 @@ constexpr db::statement select_without_account{"learning.people_without_account"
         and not exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id
           and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
       order by e.stepik_user_id, e.last_viewed desc nulls last limit $3) c
-    left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed
-      from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id
-        and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id
-      where s.course_id = c.course_id and not s.vanished and s.gradable_steps > 0) p on true
+    cross join accounts.course_progress(c.course_id, null, c.stepik_user_id) p
     order by c.stepik_user_id)"};
 
 constexpr db::statement select_counts{"accounts.count_people", R"(

@@ -14,7 +14,7 @@ struct course_progress
     std::optional<base::time_point> last_viewed{};
     std::optional<base::time_point> left_at{};
     int passed = 0;          // lessons
-    int lessons = 0;         // that have tasks
+    int lessons = 0;         // that count (courses/progress.hpp)
     std::string next_lesson; // the title of the first of them that is not passed
     int open_lessons = 0;
     std::optional<base::time_point> own_end{};

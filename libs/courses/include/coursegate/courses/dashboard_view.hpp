@@ -3,7 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/courses/certificate_view.hpp"
-#include "coursegate/courses/completion.hpp"
+#include "coursegate/courses/progress.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/courses/video_view.hpp"
 #include "coursegate/texts/localizer.hpp"
@@ -35,22 +35,15 @@ struct lesson_view
     std::string button;
     int solved = 0; // how many of `tasks` are solved
     int tasks = 0;
-    // The lesson counts in its module's line. A lesson with tasks is done when it is passed on Stepik. A lesson
-    // without tasks is done when it was watched to the end, or when all tasks of its module or course are solved.
-    bool is_done = false;
+    bool is_done = false;           // passed on Stepik
     bool expanded = false;          // this lesson is next, and the course's card shows another lesson
     bool has_extra_message = false; // `sentence` says more than that the video is unlocked
 };
 
 // How far the student is, in a module or a course.
-struct progress_view
+struct progress_view : progress_count
 {
-    std::int64_t passed = 0;
-    std::int64_t passable = 0; // the lessons that count (completion.hpp)
-    std::int64_t open = 0;
     std::string label;
-
-    bool is_complete() const { return is_finished(passed, passable); }
 };
 
 struct module_view
@@ -58,7 +51,6 @@ struct module_view
     std::int64_t module_id = 0;
     std::string title;
     progress_view progress;
-    std::int64_t done = 0; // of `lessons`
     bool expanded = false; // the student is here
     std::vector<lesson_view> lessons;
 };
@@ -78,6 +70,16 @@ struct expired_access_view
     std::string link;     // where to do it
 };
 
+// The buttons of a course's card.
+enum class course_action
+{
+    none,
+    lesson,
+    certificate,
+    renewal,
+    results,
+};
+
 struct course_view
 {
     std::int64_t course_id = 0;
@@ -90,14 +92,20 @@ struct course_view
     bool may_check = false;
     std::string check; // how the last check went, or how long it takes
     progress_view progress;
+    std::string stepik_benefit; // see stepik_benefit_text; empty if the student cannot act on it
+    std::string stepik_action;
+    std::string stepik_link;
     std::optional<next_step_card> card{};
     std::optional<expired_access_view> lapse{}; // for two weeks, and for as long as no video is unlocked
     std::optional<certificate_view> certificate{};
     std::vector<module_view> modules;
+    std::vector<item_view> recordings{};
+    course_action primary = course_action::none; // the page's primary action, if it is in this card
 };
 
 struct dashboard_view
 {
+    std::vector<item_view> now{}; // see home_view.hpp
     std::vector<course_view> courses;
     std::optional<lesson_view> next{}; // the first lesson that waits for the student
     bool in_progress = false;          // a lesson or a check is in progress: poll again soon
