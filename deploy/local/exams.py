@@ -1,15 +1,13 @@
 """A small exam for the sample course, made through the API."""
 
-QUESTIONS = """What does len("cat") return? {#3}
-
-Which keyword defines a function? {=def ~func ~function ~fn}
-
-Which of these types can be changed in place? {~%50%list ~%50%dict ~%-100%tuple ~%-100%str}
-
-Which built-in function writes text to the screen? {=print =print()}
-
-What does 7 // 2 give? {=3 ~3.5 ~4 ~1}
-"""
+# By the ID of the related lesson.
+QUESTIONS = {
+    1852230: 'What does len("cat") return? {#3}',
+    1885356: "Which keyword defines a function? {=def ~func ~function ~fn}",
+    1855605: "Which of these types can be changed in place? {~%50%list ~%50%dict ~%-100%tuple ~%-100%str}",
+    1855603: "Which built-in function writes text to the screen? {=print =print()}",
+    1859687: "What does 7 // 2 give? {=3 ~3.5 ~4 ~1}",
+}
 
 
 def add_exam(api, course):
@@ -25,5 +23,8 @@ def add_exam(api, course):
             "pause_minutes": 0,
         },
     )["exam_id"]
-    added = api("POST", f"/v1/exams/{exam}/imports", {"text": QUESTIONS})
-    return exam, added["questions"][0]["question_id"]
+    added = [
+        api("POST", f"/v1/exams/{exam}/imports", {"text": text, "lesson_id": lesson})
+        for lesson, text in QUESTIONS.items()
+    ]
+    return exam, added[0]["questions"][0]["question_id"]

@@ -1254,6 +1254,7 @@ paths:
               additionalProperties: false
               properties:
                 text: {type: string, description: 'At most 10,000 lines.'}
+                lesson_id: {$ref: '#/components/schemas/ExamLesson'}
                 dry_run: {type: boolean, description: Changes nothing.}
             example: {text: 'What is 2 + 2? {=4 ~5}'}
       responses:
@@ -1694,7 +1695,8 @@ components:
         asked_at: {type: string, format: date-time}
     OwnExam:
       type: object
-      required: [exam_id, course_id, title, question_count, minutes, pass_percent, tries_left, pause_until, obstacle, sittings]
+      required: [exam_id, course_id, title, question_count, minutes, pass_percent, tries_left, pause_until, obstacle, sittings,
+        lessons_to_review]
       properties:
         exam_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
@@ -1709,6 +1711,15 @@ components:
           description: Why no attempt can begin now.
           enum: [none, sitting_open, passed, no_questions, not_offered, courses_unfinished, no_try_left, pause]
         sittings: {type: array, description: Newest first., items: {$ref: '#/components/schemas/OwnSitting'}}
+        lessons_to_review:
+          type: array
+          description: In the order of the course. Empty unless the newest attempt failed.
+          items:
+            type: object
+            required: [lesson_id, title]
+            properties:
+              lesson_id: {type: integer, format: int64}
+              title: {type: string}
     OwnSitting:
       type: object
       required: [sitting_id, exam_id, is_trial, started_at, ends_at, handed_in_at, is_open, ms_left, given_back_seconds,
@@ -1879,6 +1890,11 @@ components:
       type: string
       enum: [shuffled, fixed, latin, cyrillic, digits]
       description: The last three keep the order and label the options. By default, options are shuffled unless one refers to others.
+    ExamLesson:
+      type: integer
+      format: int64
+      nullable: true
+      description: The lesson of the exam's course that a question is about. Students who fail are told which lessons to review.
     ExamQuestionWish:
       type: object
       required: [kind, text, options]
@@ -1889,6 +1905,7 @@ components:
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
         option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
         is_case_sensitive: {type: boolean, description: Of `text` questions.}
+        lesson_id: {$ref: '#/components/schemas/ExamLesson'}
     ExamQuestion:
       type: object
       required: [question_id, kind, text, options, step_id]
@@ -1900,6 +1917,7 @@ components:
         option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
         is_case_sensitive: {type: boolean, description: Of `text` questions.}
         step_id: {type: integer, nullable: true, format: int64, description: The step on Stepik that it was taken from.}
+        lesson_id: {$ref: '#/components/schemas/ExamLesson'}
     ExamDraft:
       type: object
       required: [state, reason, question_id, kind, text, options, step_id]
@@ -1914,7 +1932,7 @@ components:
         is_case_sensitive: {type: boolean, description: Of `text` questions.}
         step_id: {type: integer, nullable: true, format: int64, description: The step on Stepik that it was taken from.}
         line: {type: integer, description: 'Of a text: where the question begins, from 1.'}
-        lesson_id: {type: integer, format: int64, description: Of a step.}
+        lesson_id: {$ref: '#/components/schemas/ExamLesson'}
     ExamQuestionResults:
       type: object
       required: [question_id, text, asked, right, verdict, chosen]

@@ -51,6 +51,8 @@ async function withoutJavaScript(storageState) {
   await press(page, 'Завершить экзамен');
   await page.getByText('Верных ответов: 2 из 4').waitFor();
   await takeScreenshot(page, 'failed');
+  await page.getByRole('region', { name: 'Что повторить' }).getByRole('link').click();
+  await page.getByRole('heading', { level: 1, name: 'Цикл for' }).waitFor();
 }
 
 async function inMiniApp() {

@@ -248,3 +248,55 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     CHECK(h.query_number("select coalesce(right_count, -1) from rewards.sittings") == 1);
     CHECK(h.page_contains(anna, "Time ran out"));
 }
+
+TEST_CASE("a failed attempt names the lessons to review, and an open one does not", "[review]")
+{
+    attempt_fixture h;
+    const auto add_questions = [&](int lesson_id) {
+        const nlohmann::json body{{"text", "Grain{=barley}\n\nCereal{=oats}"}, {"lesson_id", lesson_id}};
+        return nlohmann::json::parse(
+            h.gateway.call(h.clara, "POST", "/v1" + h.page + "/imports", body.dump()).text);
+    };
+    const auto review = [&] { return h.call_api(h.anna, "GET", h.page)["lessons_to_review"].dump(); };
+    h.sql("update rewards.questions set lesson_id = 51");
+    CHECK(add_questions(61)["field"] == "lesson_id"); // of another course
+    const auto grain = add_questions(53)["questions"][0].value("question_id", "");
+    const auto attempt = h.begin_attempt(h.anna);
+    for (int nth = 0; nth < 4; ++nth)
+        h.send_answer(h.anna, attempt, nth, "sesame");
+    CHECK(review() == "[]");
+    h.call_api(h.anna, "POST", attempt + "/hand-in");
+    CHECK(review() == R"([{"lesson_id":53,"title":"Lesson 3"}])");
+    CHECK(h.page_contains(h.anna, R"(href="/lessons/53?course=5">Lesson 3<)"));
+    for (const auto* hidden : {"Lesson 1", "Grain", "barley"})
+        CHECK_FALSE(h.page_contains(h.anna, hidden));
+
+    const auto editor = "/admin/rewards" + h.page + "/questions/" + grain;
+    CHECK_THAT(h.gateway.get(h.clara, editor).text, Catch::Contains(R"(value="53" selected>2.3 Lesson 3<)"));
+    h.gateway.post(h.clara, editor,
+        {{"once", grain}, {"kind", "text"}, {"text", "Grain"}, {"options", "barley"}, {"lesson_id", "52"}});
+    CHECK(review() == R"([{"lesson_id":52,"title":"Lesson 2"},{"lesson_id":53,"title":"Lesson 3"}])");
+    CHECK(h.query_number("select count(*) from rewards.questions where changed_at > created_at") == 0);
+}
+
+TEST_CASE("the home page offers an exam only while it can be taken", "[library]")
+{
+    attempt_fixture h;
+    const auto offers = [&] {
+        return h.query_number("select count(*) from accounts.v_home_items where path = '" + h.page + "'");
+    };
+    CHECK(offers() == 1);
+    const auto first = h.begin_attempt(h.anna);
+    CHECK(offers() == 1);
+    h.call_api(h.anna, "POST", first + "/hand-in");
+    const auto order = h.add_paid_order(h.anna, h.exam_id);
+    CHECK(offers() == 0);
+    h.sql("update rewards.exams set pause_minutes = 0");
+    CHECK(offers() == 1);
+    h.refund_order(h.anna, order);
+    CHECK(offers() == 0);
+    h.sql("insert into rewards.given_tries select exam_id, user_id, 1 from rewards.sittings");
+    CHECK(offers() == 1);
+    h.sql("update rewards.sittings set is_passed = true");
+    CHECK(offers() == 0);
+}

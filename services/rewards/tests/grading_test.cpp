@@ -1,3 +1,4 @@
+#include "domain/attempts/lessons_to_review.hpp"
 #include "domain/attempts/question_draw_and_grading.hpp"
 #include "domain/exams/typed_answer.hpp"
 
@@ -69,4 +70,21 @@ TEST_CASE("a draw has no question twice, and any question and option can come fi
     for (int seed = 0; seed < 20; ++seed)
         CHECK(labelled_option(pick_random_questions({all[0]}, 1, std::to_string(seed))[0], 1) == "B) b");
     CHECK(pick_random_questions(all, 9, "").size() == 4);
+}
+
+TEST_CASE("the lessons to review are the weakest, and never single out one question", "[review]")
+{
+    const auto review = [](const std::vector<lesson_result>& results) {
+        std::string out;
+        for (const auto& l : choose_lessons_to_review(results))
+            out += l.title;
+        return out;
+    };
+    CHECK(review({{1, "A", 2, 0}, {2, "B", 2, 1}}) == "B");
+    CHECK(review({{1, "A", 4, 2}, {2, "B", 4, 1}, {3, "C", 4, 4}, {4, "D", 4, 3}}) == "ACD");
+    CHECK(review({{1, "A", 1, 1}, {2, "B", 1, 0}, {3, "C", 2, 0}}) == "AB");
+    CHECK(review({{1, "A", 1, 0}, {2, "B", 1, 1}, {3, "C", 2, 0}}) == "AB");
+    CHECK(review({{1, "A", 2, 0}, {2, "B", 2, 0}, {3, "C", 1, 1}}) == "BC");
+    CHECK(review({{1, "A", 2, 1}, {2, "B", 2, 1}, {3, "C", 2, 1}, {0, "none", 9, 9}}) == "ABC");
+    CHECK(review({{0, "none", 5, 5}}).empty());
 }

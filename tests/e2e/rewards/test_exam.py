@@ -14,6 +14,11 @@ QUESTIONS = [
 def test_exam_with_and_without_javascript_and_in_the_mini_app(school):
     world = school.world
     exam = add_exam(world, QUESTIONS, "Итоговый экзамен", tries=3)
+    world.sql(  # the lessons «Списки» and «Цикл for»
+        "update rewards.questions set lesson_id = case when kind in ('several', 'number') then 1855605 else 1885354 end "
+        "where exam_id = %s",
+        exam,
+    )
     student = school.enrol(locale="ru")
     world.sql("update accounts.users set telegram_id = 7700, telegram_proved_at = now() where id = %s", student["id"])
     school.finish(student)

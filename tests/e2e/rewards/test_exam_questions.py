@@ -57,6 +57,8 @@ def test_author_collects_questions_and_reviews_the_results(school, exam_id):
         step["state"] == "new" and "\nif x > 1:\n    x += 1\n" in step["text"] for step in offered
     ), "no step has kept the lines of its code"
     taken = [step for step in world.gateway("GET", f"/v1/exams/{filled}")["questions"] if step["step_id"]]
+    lesson_of = dict(world.sql("select step_id, lesson_id from learning.v_steps"))
+    assert all(step["lesson_id"] == lesson_of[step["step_id"]] for step in taken)
     again = [step["step_id"] for step in taken + [step for step in offered if step["state"] == "bad"]]
     assert (
         len(taken) == 2 and not world.gateway("POST", f"/v1/exams/{filled}/stepik/take", {"step_ids": again})["added"]

@@ -1,6 +1,7 @@
 // A student's status in an exam: previous attempts, and whether a new one may start.
 #pragma once
 
+#include "domain/attempts/lessons_to_review.hpp"
 #include "domain/attempts/question_draw_and_grading.hpp"
 #include "domain/exams/exam_settings.hpp"
 #include "domain/exams/question.hpp"
@@ -72,8 +73,9 @@ struct exam_taker
     bool has_finished = false; // the courses of a design that is enabled and names the exam
     bool is_staff = false;     // may try the exam at any time, and the result does not count
     int tries_left = 0;
-    std::optional<base::time_point> pause_until{}; // in the future
-    std::vector<exam_attempt> attempts{};          // the newest first
+    std::optional<base::time_point> pause_until{};  // in the future
+    std::vector<exam_attempt> attempts{};           // the newest first
+    std::vector<lesson_result> lessons_to_review{}; // if the newest attempt failed
 
     bool has_passed() const
     {

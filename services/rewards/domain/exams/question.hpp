@@ -56,6 +56,7 @@ struct question
     std::optional<std::int64_t> step_id{};       // the Stepik step that the question was taken from
     option_order order = option_order::shuffled; // `one` and `several` only
     bool is_case_sensitive = false;              // `text` only
+    std::optional<std::int64_t> lesson_id{};     // the lesson to review after a failed attempt
 
     bool is_multiple_choice() const { return kind == question_kind::one || kind == question_kind::several; }
     // Several options are correct, and one of them is enough.

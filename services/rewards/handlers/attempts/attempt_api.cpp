@@ -23,11 +23,15 @@ const base::uuid& require_student_id(const visitor& who)
 
 nlohmann::json student_exam_or_question_json(const exam_taker& t)
 {
+    auto lessons = nlohmann::json::array();
+    for (const auto& l : t.lessons_to_review)
+        lessons.push_back({{"lesson_id", l.lesson_id}, {"title", l.title}});
     return {{"exam_id", site::json_of(t.settings.exam_id)}, {"course_id", t.settings.course_id},
         {"title", t.settings.title}, {"question_count", t.settings.questions_per_attempt()},
         {"minutes", t.settings.minutes}, {"pass_percent", t.settings.pass_percent},
         {"tries_left", t.tries_left}, {"pause_until", site::json_of(t.pause_until)},
-        {"obstacle", to_string(t.start_blocker())}, {"sittings", site::json_of(t.attempts)}};
+        {"obstacle", to_string(t.start_blocker())}, {"sittings", site::json_of(t.attempts)},
+        {"lessons_to_review", lessons}};
 }
 
 // The options of a `text` or `number` question are its correct answers, so they are not sent.

@@ -24,7 +24,7 @@ std::string student_exam_path(const base::uuid& exam_id)
 
 // ---- Before and after an attempt ----
 
-// A student who may retake the exam learns only the score: further attempts draw from the same questions.
+// A student who may retake the exam does not see them: further attempts draw from the same questions.
 bool may_see_missed_questions(const exam_taker& t)
 {
     return !t.attempts.empty() && (t.is_staff || t.has_passed());
@@ -53,7 +53,7 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
                           obstacle == attempt_blocker::courses_unfinished}};
     data["obstacle"][std::string(to_string(obstacle))] = true;
     if (t.pause_until) // the sentence names a minute, and the pause is over by then
-        data["moment"] = tr.format_time(std::chrono::ceil<std::chrono::minutes>(*t.pause_until));
+        data["moment"] = tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*t.pause_until));
     if (!t.attempts.empty()) {
         data["after"] = base::to_string(t.attempts.front().sitting_id);
         data["result"] = attempt_result_data(t.attempts.front(), tr);
@@ -63,6 +63,10 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
     for (const auto& q : last_questions)
         if (!is_correct_answer(q.content, q.given))
             data["misses"].push_back({{"question", q.content.text}});
+    for (const auto& l : t.lessons_to_review)
+        data["review"].push_back(
+            {{"lesson_id", l.lesson_id}, {"course_id", e.course_id}, {"lesson_title", l.title}});
+    data["has_review"] = data.contains("review");
     data["has_earlier"] = data.contains("earlier");
     data["has_misses"] = data.contains("misses");
     return ctx.pages.render_content("exam_intro", data, tr.seen_by);
@@ -114,7 +118,7 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
     auto data = attempt_timer_json(s);
     data.update({{"exam_title", t.settings.title}, {"path", student_exam_path(t.settings.exam_id)},
         {"is_trial", s.is_trial}, {"sitting_path", "/sittings/" + base::to_string(s.sitting_id)},
-        {"now_ms", now_ms}, {"minutes", s.ms_left / 60'000}, {"moment", tr.format_time(s.ends_at)},
+        {"now_ms", now_ms}, {"minutes", s.ms_left / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
     for (std::size_t nth = 0; nth < questions.size(); ++nth)

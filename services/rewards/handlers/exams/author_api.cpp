@@ -123,6 +123,7 @@ async::task<http::response> save_question_route(
         o.reject_unread_fields();
     }
     q.order = choose_option_order(q, body.optional_text("option_order").value_or(""));
+    q.lesson_id = body.optional_integer("lesson_id");
     q.is_case_sensitive = body.optional_flag("is_case_sensitive").value_or(false);
     body.reject_unread_fields();
     const bool is_new = request.method == "POST";
@@ -162,15 +163,19 @@ async::task<http::response> import_questions_route(
 {
     site::body_reader body(request);
     const auto text = body.text("text");
+    const auto lesson_id = body.optional_integer("lesson_id");
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
     body.reject_unread_fields();
     const auto language = site::response_language(request, {}, who.language);
     return run_exam_mutation(ctx, request, who,
-        [&ctx, text, is_dry, language](db::transaction& tx, const site::actor& by, const exam& e) {
+        [&ctx, text, lesson_id, is_dry, language](db::transaction& tx, const site::actor& by, const exam& e) {
             auto found = parse_questions(text, localized_true_false(ctx.pages, language));
             if (!found.value)
                 throw site::invalid("text", found.error);
             auto& drafts = found.value->drafts;
+            validate_exam_lesson(tx, e, lesson_id);
+            for (auto& one : drafts)
+                one.parsed.lesson_id = lesson_id;
             if (is_dry)
                 mark_duplicates(drafts, list_questions(tx, e.exam_id));
             nlohmann::json out{{"format", found.value->format},
@@ -191,10 +196,8 @@ async::task<http::response> list_stepik_steps_route(
         const auto offer = load_importable_steps(tx, e);
         nlohmann::json out{{"state", offer.state}, {"read_at", site::json_of(offer.read_at)},
             {"questions", nlohmann::json::array()}};
-        for (std::size_t n = 0; n < offer.drafts.size(); ++n) {
-            out["questions"].push_back(question_draft_json(ctx, language, offer.drafts[n]));
-            out["questions"].back()["lesson_id"] = offer.locations[n].lesson_id;
-        }
+        for (const auto& one : offer.drafts)
+            out["questions"].push_back(question_draft_json(ctx, language, one));
         return out;
     });
 }

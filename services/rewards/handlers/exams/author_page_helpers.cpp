@@ -1,8 +1,10 @@
 #include "handlers/exams/author_page_helpers.hpp"
 
 #include "domain/exams/option_references.hpp"
+#include "storage/exams/exam_queries.hpp"
 
 #include "coursegate/site/request_error.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -56,6 +58,22 @@ option_order choose_option_order(const question& q, const std::string& name)
     if (!order)
         throw site::invalid("option_order", "Must be shuffled, fixed, latin, cyrillic or digits.");
     return *order;
+}
+
+nlohmann::json lesson_options_data(db::transaction& tx, const exam& e, std::optional<std::int64_t> selected)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& l : list_exam_lessons(tx, e))
+        out.push_back({{"lesson_id", l.lesson_id}, {"lesson_title", l.title},
+            {"is_selected", l.lesson_id == selected}});
+    return out;
+}
+
+std::optional<std::int64_t> parse_lesson_field(const std::string& value)
+{
+    if (value.empty())
+        return std::nullopt;
+    return site::validate_number(value, "lesson_id", 1, INT64_MAX);
 }
 
 } // namespace coursegate::rewards

@@ -35,4 +35,8 @@ true_false_labels localized_true_false(const site::pages& pages, std::string_vie
 // The order that the field "option_order" names; if it is empty, the one that `q` needs. Throws request_error.
 option_order choose_option_order(const question& q, const std::string& name);
 
+// `lesson_options` of question_lesson.part.html, and the value that its field sends.
+nlohmann::json lesson_options_data(db::transaction& tx, const exam& e, std::optional<std::int64_t> selected);
+std::optional<std::int64_t> parse_lesson_field(const std::string& value);
+
 } // namespace coursegate::rewards

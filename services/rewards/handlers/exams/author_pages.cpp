@@ -105,7 +105,8 @@ nlohmann::json assessed_question_data(const site::page_translator& tr, const ass
     const auto& r = q.results;
     auto out = question_with_answers_data(q.content);
     out.update({{"advice", question_quality_advice(tr, q)}, {"asked", r.asked}, {"right", r.right},
-        {"was_asked", r.asked > 0}, {"too_few", q.verdict == question_quality::too_few},
+        {"has_lesson", q.content.lesson_id.has_value()}, {"was_asked", r.asked > 0},
+        {"too_few", q.verdict == question_quality::too_few},
         {"is_harmless", q.verdict == question_quality::everybody_right}});
     if (q.content.is_multiple_choice() && r.asked > 0)
         for (auto& o : out["options"]) {

@@ -63,7 +63,10 @@ async::task<http::response> render_paste_form(
     const context& ctx, const visitor& who, base::uuid id, std::string error)
 {
     auto body = [&](db::transaction& tx) {
-        return exam_page_data(load_editable_exam(tx, rights_of(who), id), error);
+        const auto e = load_editable_exam(tx, rights_of(who), id);
+        auto out = exam_page_data(e, error);
+        out["lesson_options"] = lesson_options_data(tx, e, std::nullopt);
+        return out;
     };
     const auto data = co_await ctx.db.transact(body);
     co_return render_exam_staff_page(ctx, who, "admin_exam_paste", data);
@@ -83,6 +86,7 @@ async::task<http::response> handle_paste_questions(
     const auto id = site::path_uuid(request, "id");
     const auto f = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
     const auto file = f.content("file");
+    const auto lesson_id = parse_lesson_field(std::string(f.content("lesson_id")));
     const bool takes = !f.content("take").empty() && file.empty();
     const auto by = who.as_actor(request);
     const auto truth = localized_true_false(ctx.pages, who.language);
@@ -90,10 +94,14 @@ async::task<http::response> handle_paste_questions(
     std::string next_url;
     auto body = [&](db::transaction& tx) {
         const auto e = lock_editable_exam(tx, rights_of(who), id);
+        validate_exam_lesson(tx, e, lesson_id);
         data = exam_page_data(e);
+        data["lesson_options"] = lesson_options_data(tx, e, lesson_id);
         auto text = file.empty() ? f.text("text") : value_or_throw(decode_upload_to_utf8(file), "file");
         auto found = value_or_throw(parse_questions(text, truth), "text");
         if (takes) {
+            for (auto& one : found.drafts)
+                one.parsed.lesson_id = lesson_id;
             const int added = import_question_drafts(tx, by, e, found.drafts);
             text = found.invalid_questions_text();
             next_url = text.empty() ? path_after_import(e, added) : "";

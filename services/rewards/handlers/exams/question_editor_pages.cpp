@@ -53,6 +53,7 @@ question parse_question_form(site::form& f)
     question q;
     q.kind = parse_kind_field(f.text("kind"));
     q.text = f.text("text");
+    q.lesson_id = parse_lesson_field(f.text_or("lesson_id", ""));
     if (!q.is_multiple_choice()) {
         for (const auto line : split(f.text("options"), "\n"))
             q.options.push_back(q.kind == question_kind::number ? parse_number_with_tolerance(line)
@@ -84,7 +85,9 @@ async::task<http::response> render_question_form(
     const bool is_next = query.text("saved").has_value();
     auto body = [&](db::transaction& tx) {
         const auto e = load_editable_exam(tx, rights_of(who), exam_id);
-        auto data = question_editor_data(id.is_nil() ? blank : find_question(tx, e, id));
+        const auto q = id.is_nil() ? blank : find_question(tx, e, id);
+        auto data = question_editor_data(q);
+        data["lesson_options"] = lesson_options_data(tx, e, q.lesson_id);
         data.update(exam_page_data(e, error));
         data["path"] =
             admin_exam_path(e) + (id.is_nil() ? "/new-question" : "/questions/" + base::to_string(id));

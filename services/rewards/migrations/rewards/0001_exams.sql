@@ -26,6 +26,7 @@ create table questions (
         check (option_order in ('shuffled', 'fixed', 'latin', 'cyrillic', 'digits')),
     is_case_sensitive boolean not null default false,
     step_id bigint, -- the Stepik step that the question was taken from
+    lesson_id bigint, -- the lesson to review after a failed attempt
     position bigint generated always as identity, -- the order in which the author added them
     changed_at timestamptz not null default now(), -- answers of earlier attempts say nothing about it
     created_at timestamptz not null default now()

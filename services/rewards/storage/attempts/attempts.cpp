@@ -17,6 +17,9 @@
 #include <utility>
 
 namespace coursegate::rewards {
+
+BOOST_DESCRIBE_STRUCT(lesson_result, (), (lesson_id, title, asked, missed))
+
 namespace {
 
 // An attempt that the staff gave after the last attempt ends the pause.
@@ -71,6 +74,17 @@ constexpr db::statement select_attempt_questions{"rewards.select_attempt_questio
     cross join jsonb_array_elements(s.questions) with ordinality as q (asked, place)
     left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = q.place - 1
     where s.sitting_id = $1 order by q.place)"};
+
+// Uses each question's current lesson, so one that the author adds later also helps those who have already failed.
+constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
+    select coalesce(l.lesson_id, 0) as lesson_id, coalesce(l.lesson_title, '') as title, count(*) as asked,
+        count(*) filter (where a.is_right is not true) as missed
+    from rewards.sittings s
+    cross join jsonb_array_elements(s.questions) with ordinality as drawn (question, place)
+    left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = drawn.place - 1
+    left join rewards.questions q on q.question_id = (drawn.question ->> 'question_id')::uuid
+    left join learning.v_structure l on l.course_id = $2 and l.lesson_id = q.lesson_id and not l.vanished
+    where s.sitting_id = $1 group by 1, 2 order by min(l.module_position), min(l.lesson_position))"};
 
 // This lock serializes saving answers and submitting an attempt, so every confirmed answer is graded.
 constexpr db::statement lock_attempt_question{"rewards.lock_attempt_question", R"(
@@ -157,6 +171,9 @@ exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const 
     exam_taker out;
     out.settings = std::move(*found);
     out.attempts = list_student_attempts(tx, exam_id, who.user_id);
+    if (!out.attempts.empty() && !out.attempts.front().is_passed.value_or(true))
+        out.lessons_to_review = choose_lessons_to_review(db::read_all<lesson_result>(
+            tx.exec(select_lesson_results, out.attempts.front().sitting_id, out.settings.course_id)));
     const auto facts = tx.exec(select_taker, exam_id, who.user_id, out.settings.pause_minutes);
     out.is_offered = db::get<bool>(facts[0], "is_offered");
     out.has_finished = db::get<bool>(facts[0], "has_finished");

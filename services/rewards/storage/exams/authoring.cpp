@@ -45,15 +45,19 @@ constexpr db::statement delete_one_exam{
     "rewards.delete_exam", "delete from rewards.exams where exam_id = $1"};
 
 constexpr db::statement insert_questions{"rewards.add_questions", R"(
-    insert into rewards.questions (question_id, exam_id, kind, text, options, step_id, option_order, is_case_sensitive)
+    insert into rewards.questions
+      (question_id, exam_id, kind, text, options, step_id, option_order, is_case_sensitive, lesson_id)
     select (q ->> 'question_id')::uuid, $1, q ->> 'kind', q ->> 'text', q -> 'options', (q ->> 'step_id')::bigint,
-      q ->> 'option_order', (q ->> 'is_case_sensitive')::boolean
+      q ->> 'option_order', (q ->> 'is_case_sensitive')::boolean, (q ->> 'lesson_id')::bigint
     from jsonb_array_elements($2::jsonb) with ordinality as given (q, n) order by n)"};
 
+// Another lesson alone does not reset the question's statistics.
 constexpr db::statement update_question{"rewards.change_question", R"(
     update rewards.questions set kind = $2, text = $3, options = $4::jsonb, option_order = $5, is_case_sensitive = $6,
-      changed_at = now()
-    where question_id = $1 and (kind, text, options, option_order, is_case_sensitive) <> ($2, $3, $4::jsonb, $5, $6))"};
+      lesson_id = $7, changed_at = case
+        when (kind, text, options, option_order, is_case_sensitive) = ($2, $3, $4::jsonb, $5, $6) then changed_at else now() end
+    where question_id = $1
+      and (kind, text, options, option_order, is_case_sensitive, lesson_id) is distinct from ($2, $3, $4::jsonb, $5, $6, $7::bigint))"};
 
 constexpr db::statement delete_one_question{
     "rewards.delete_question", "delete from rewards.questions where question_id = $1"};
@@ -174,6 +178,7 @@ question save_question(db::transaction& tx, const site::actor& by, const exam& e
 {
     if (auto error = validate_question(q); !error.message.empty())
         throw site::invalid(error.field, error.message);
+    validate_exam_lesson(tx, e, q.lesson_id);
     const bool is_new = q.question_id.is_nil();
     std::vector<question_draft> one{question_draft{q}};
     if (is_new && std::cmp_greater_equal(e.question_count, max_questions))
@@ -190,10 +195,10 @@ question save_question(db::transaction& tx, const site::actor& by, const exam& e
     if (!one[0].is_new())
         throw exam_conflict_error(
             site::slug::duplicate, error_message(say("This question is already in the exam.")), "text");
-    if (!is_new &&
-        tx.exec(update_question, q.question_id, std::string(to_string(q.kind)), q.text,
-              options_to_json(q.options).dump(), std::string(to_string(q.order)), q.is_case_sensitive)
-                .affected_rows() > 0)
+    if (!is_new && tx.exec(update_question, q.question_id, std::string(to_string(q.kind)), q.text,
+                         options_to_json(q.options).dump(), std::string(to_string(q.order)),
+                         q.is_case_sensitive, q.lesson_id)
+                           .affected_rows() > 0)
         audit_exam(tx, by, "exam.change_question", e, nlohmann::json::object(),
             {{"question_id", site::json_of(q.question_id)}});
     return one[0].parsed;

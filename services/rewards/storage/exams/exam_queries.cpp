@@ -1,10 +1,15 @@
 #include "storage/exams/exam_queries.hpp"
 
+#include "domain/exams/question_validation.hpp"
 #include "storage/exams/question_json.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/site/request_error.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <algorithm>
 
 namespace coursegate::rewards {
 namespace {
@@ -19,6 +24,10 @@ constexpr db::statement select_exams_of_courses{"rewards.exams_of", R"(
 
 constexpr db::statement select_questions_of_exam{"rewards.questions_of",
     "select to_jsonb(q)::text as question from rewards.questions q where exam_id = $1 order by position"};
+
+constexpr db::statement select_exam_lessons{"rewards.exam_lessons", R"(
+    select lesson_id, format('%s.%s %s', module_position, lesson_position, lesson_title) as title
+    from learning.v_structure where course_id = $1 and not vanished order by module_position, lesson_position)"};
 
 } // namespace
 
@@ -38,6 +47,18 @@ std::vector<question> list_questions(db::transaction& tx, const base::uuid& exam
     for (const auto& text : db::column<std::string>(tx.exec(select_questions_of_exam, exam_id), "question"))
         out.push_back(question_from_json(nlohmann::json::parse(text)));
     return out;
+}
+
+std::vector<exam_lesson> list_exam_lessons(db::transaction& tx, const exam& e)
+{
+    return db::read_all<exam_lesson>(tx.exec(select_exam_lessons, e.course_id));
+}
+
+void validate_exam_lesson(db::transaction& tx, const exam& e, std::optional<std::int64_t> lesson_id)
+{
+    if (lesson_id && std::ranges::count(list_exam_lessons(tx, e), *lesson_id, &exam_lesson::lesson_id) == 0)
+        throw site::invalid(
+            "lesson_id", error_message(texts::say("Select a lesson from the course of this exam.")));
 }
 
 } // namespace coursegate::rewards

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace coursegate::rewards {
@@ -25,5 +26,18 @@ std::vector<exam> list_exams(db::transaction& tx, const std::optional<std::vecto
 
 // In the order in which they were added, with their correct answers.
 std::vector<question> list_questions(db::transaction& tx, const base::uuid& exam_id);
+
+struct exam_lesson
+{
+    std::int64_t lesson_id = 0;
+    std::string title{}; // with its number: "2.1 Loops"
+};
+BOOST_DESCRIBE_STRUCT(exam_lesson, (), (lesson_id, title))
+
+// The lessons of the exam's course, in order.
+std::vector<exam_lesson> list_exam_lessons(db::transaction& tx, const exam& e);
+
+// Throws request_error naming "lesson_id" if a lesson is given that is not one of these.
+void validate_exam_lesson(db::transaction& tx, const exam& e, std::optional<std::int64_t> lesson_id);
 
 } // namespace coursegate::rewards

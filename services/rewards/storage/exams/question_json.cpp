@@ -28,6 +28,7 @@ nlohmann::json json_of(const question& q)
     return {{"question_id", base::to_string(q.question_id)}, {"kind", to_string(q.kind)}, {"text", q.text},
         {"options", options_to_json(q.options)}, {"option_order", to_string(q.order)},
         {"is_case_sensitive", q.is_case_sensitive},
+        {"lesson_id", q.lesson_id ? nlohmann::json(*q.lesson_id) : nlohmann::json()},
         {"step_id", q.step_id ? nlohmann::json(*q.step_id) : nlohmann::json()}};
 }
 
@@ -42,6 +43,8 @@ question question_from_json(const nlohmann::json& stored)
     out.is_case_sensitive = stored.value("is_case_sensitive", false);
     if (const auto step = stored.find("step_id"); step != stored.end() && !step->is_null())
         out.step_id = step->get<std::int64_t>();
+    if (const auto lesson = stored.find("lesson_id"); lesson != stored.end() && !lesson->is_null())
+        out.lesson_id = lesson->get<std::int64_t>();
     return out;
 }
 

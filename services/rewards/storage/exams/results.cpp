@@ -123,6 +123,7 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
     events::notice_wanted n(events::sender::course(e.course_id), user_id,
         "exam/" + id + "/try/" + std::to_string(*given), say("You have an extra exam attempt"),
         say("The author has given you one more attempt at the exam “{exam}”."), {{"exam", e.title}});
+    n.topic = "certificates";
     n.set_link("/exams/" + id, say("Go to exam"));
     n.course_id = e.course_id;
     outbox::add(tx, "rewards", n, site::cause_of(by));

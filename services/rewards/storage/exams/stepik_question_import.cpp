@@ -43,6 +43,7 @@ importable_steps load_fetched_steps(db::transaction& tx, std::int64_t course_id)
             out.drafts.push_back(step_to_question_draft(
                 db::get<std::int64_t>(row, "step_id"), db::get<std::string>(row, "block")));
             out.locations.push_back(db::read<step_location>(row));
+            out.drafts.back().parsed.lesson_id = out.locations.back().lesson_id;
         }
     return out;
 }
