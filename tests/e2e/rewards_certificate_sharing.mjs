@@ -1,6 +1,6 @@
 // rewards_certificate_sharing.mjs SITE PICTURES ASKED: the browser's part of rewards/test_certificate_sharing.py. Its people read Russian.
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';
 import { initData } from './telegram_init_data.mjs';
@@ -32,7 +32,7 @@ async function checkPage(page, screen, name) {
   await page.setViewportSize(screens[screen].viewport);
 }
 
-const inNavigation = (page) => page.locator('nav a[href="/certificates"]').count();
+const inLibrary = (page) => page.evaluate(async () => (await (await fetch('/library')).text()).includes('href="/certificates"'));
 
 async function closePage(page) {
   await page.getByText('Закрыть страницу от других').click();
@@ -43,7 +43,7 @@ async function closePage(page) {
 
 async function learn() {
   const page = await visitor('phone', params.learner);
-  assert.equal(await inNavigation(page), 0);
+  assert.equal(await inLibrary(page), false);
   await page.getByRole('link', { name: 'Что для этого нужно' }).click();
   await page.getByRole('link', { name: 'К урокам' }).waitFor();
   await checkPage(page, 'phone', 'missing');
@@ -62,13 +62,19 @@ async function enterName() {
 
 async function viewCertificate() {
   const page = await visitor('desk', params.holder);
-  assert.equal(await inNavigation(page), 1);
+  assert.equal(await inLibrary(page), true);
   await checkPage(page, 'desk', 'dashboard');
   const { courses } = await page.evaluate(async () => (await fetch('/v1/me/dashboard')).json());
   assert.deepEqual([courses[0].certificate.state, site + courses[0].certificate.path], ['issued', address]);
   await page.getByRole('link', { name: 'Посмотреть итог' }).click();
   await checkPage(page, 'desk', 'finished');
+  const finished = page.url();
+  await page.getByRole('button', { name: 'Поделиться' }).click();
+  await page.waitForURL(`${address}?then=link`);
+  await page.goto(finished);
+  assert.ok((await page.getByRole('link', { name: 'Поделиться' }).getAttribute('data-share')).endsWith(` ${address}`));
   await page.getByRole('link', { name: 'Открыть сертификат' }).click();
+  await closePage(page);
   await checkPage(page, 'desk', 'own');
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Скачать PDF' }).click()]);
   await file.saveAs(`${images}/holder.pdf`);
@@ -88,8 +94,15 @@ async function viewInMiniApp() {
     window.TelegramWebviewProxy = { postEvent: (type, data) => /^web_app_open/.test(type) && window.opened.push(JSON.parse(data)) };
   });
   await page.goto(`${site}/app#${new URLSearchParams({ tgWebAppData: initData(params.bot, params.telegram), tgWebAppVersion: '8.0' })}`);
-  await page.locator('.foot a[href="/certificates"]').waitFor();
+  await page.locator('.bar a[href="/library"]').waitFor();
   await page.getByRole('link', { name: 'Открыть сертификат' }).click();
+  await closePage(page);
+  await page.locator('.bar a[href="/library"]').click();
+  await page.locator('[data-kind=course_completed] a').click();
+  await page.locator('.finale').waitFor();
+  await checkPage(page, 'phone', 'finished');
+  await page.getByRole('button', { name: 'Поделиться' }).click();
+  await page.waitForFunction((code) => JSON.stringify(window.opened).includes(code) && window.opened.pop(), params.code);
   await closePage(page);
   await checkPage(page, 'phone', 'app');
   await page.getByRole('button', { name: 'Скачать PDF' }).click();
@@ -102,6 +115,13 @@ async function verifyCertificate() {
   await page.goto(address);
   assert.equal(await page.locator('head meta[name=robots]').getAttribute('content'), 'noindex');
   assert.match(await page.locator('head meta[property="og:description"]').getAttribute('content'), /Анна Петрова/);
+  const preview = await page.locator('head meta[property="og:image"]').getAttribute('content');
+  await writeFile(`${images}/holder-preview.jpg`, Buffer.from(await (await fetch(preview)).arrayBuffer()));
+  assert.deepEqual(await page.evaluate(async (src) => {
+    const image = Object.assign(new Image(), { src });
+    await image.decode();
+    return [image.width, image.height];
+  }, preview), [1200, 630]);
   await page.getByText('Сертификат подлинный').waitFor();
   await checkPage(page, 'phone', 'public');
   await page.getByText('Файлы и их проверка').click();

@@ -27,6 +27,11 @@ class AttackedSchool:
         invitation = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "uses": 1})
         self.invitation_path = invitation["url"].removeprefix(world.gateway_url)
         self.cookies = [cookie_of(world.visitor(self.school.enrol()["email"])) for _ in range(students)]
+        design = {"courses": [COURSE], "signer": "Boris", "is_on": True}
+        world.gateway("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", design)
+        self.school.finish(self.school.enrol("Anna", "Petrova"))
+        share = "update rewards.certificates set shared_at = now() where state = 'issued' returning code"
+        self.certificate_code = eventually(120, "a certificate is issued", lambda: world.sql(share))[0][0]
 
     @contextlib.contextmanager
     def streaming(self):
@@ -55,6 +60,7 @@ class AttackedSchool:
             lesson=school.lessons[0],
             show=self.show["show_id"],
             ticket_code=re.search(r"/T/(\w+)", visitor.get("/tickets"))[1],
+            certificate_code=self.certificate_code,
             scanner_path=self.scanner_path,
             invitation_path=self.invitation_path,
             rtmp_port=school.media.rtmp_port,

@@ -42,6 +42,7 @@ class Target:
     lesson: int = None  # has a video
     show: str = None
     ticket_code: str = None
+    certificate_code: str = None  # of a public certificate
     scanner_path: str = None
     invitation_path: str = None
     rtmp_port: int = None
@@ -374,6 +375,11 @@ def forged_certificates(target):
     return lambda: student.line.ask("POST", "/certificates/check", body, Cookie=student.cookie, Content_Type=FORM)
 
 
+def certificate_previews(target):
+    """An anonymous client has an image drawn."""
+    return repeated_call(target, None, "GET", f"/certificates/{target.certificate_code}/preview.jpg")
+
+
 def invitation_pages(target):
     """An anonymous client reloads an invitation."""
     return repeated_call(target, None, "GET", target.invitation_path)
@@ -418,7 +424,7 @@ SCHOOL_ATTACKS = {
     "telegram-bot": (broadcast_previews,),
     "box-office": (ticket_pdfs, scan_batches),
     "stage": (playback_tokens, chat_flood),
-    "rewards": (forged_certificates,),
+    "rewards": (forged_certificates, certificate_previews),
     "guest-list": (invitation_pages,),
     "publisher": (post_subjects,),
     "media": MEDIA_ATTACKS,

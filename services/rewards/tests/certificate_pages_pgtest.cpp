@@ -38,13 +38,14 @@ TEST_CASE_METHOD(school,
     const auto first = certificate_of(anna);
     const auto page = certificate_path(first.code);
     const auto pdf = page + "/certificate.pdf";
+    const auto image = page + "/preview.jpg";
     const auto verdict_on = [&](const std::string& jws) {
         return gateway.post(anonymous_visitor(), "/certificates/check", {{"jws", jws}}).text;
     };
     const auto none = gateway.get(anonymous_visitor(), "/certificates/nnnnnnnnnnnn");
     CHECK(none.status == 404);
     for (const auto* share_method : {"pdf", "link", "linkedin"}) {
-        for (const auto& path : {page, pdf})
+        for (const auto& path : {page, pdf, image})
             CHECK(gateway.get(anonymous_visitor(), path).text == none.text);
         CHECK(gateway.post(boris, page + "/share", {{"way", share_method}}).status == 404);
         CHECK(gateway.get(boris, page).status == 404);
@@ -89,6 +90,7 @@ TEST_CASE_METHOD(school,
     CHECK_THAT(gateway.get(anna, "/certificates").text, Contains("Copied the answers") && !Contains("PDF"));
     CHECK_THAT(verdict_on(jws), Contains("Revoked on"));
     CHECK(gateway.get(anonymous_visitor(), pdf).status == 410);
+    CHECK(gateway.get(anonymous_visitor(), image).status == 404);
 
     sql("insert into rewards.erased_codes select code from rewards.certificates; delete from rewards.certificates");
     CHECK(gateway.get(anonymous_visitor(), page).status == 410);
@@ -113,7 +115,8 @@ TEST_CASE_METHOD(
         return out;
     };
     const auto in_navigation = [&] {
-        return query_number("select count(*) from accounts.v_student_pages where path = '/certificates'");
+        return query_number(
+            "select count(*) from (select distinct user_id from accounts.v_library_items where kind like 'certificate%') holders");
     };
     CHECK_THAT(gateway.get(clara, "/certificates").text, Contains("no certificates"));
     finish_course(anna);
@@ -147,6 +150,27 @@ TEST_CASE_METHOD(
     gateway.get(nameless, "/certificates");
     run_issuance_worker();
     CHECK(certificate_of(nameless).newest.value().name == "Vera Li");
+}
+
+TEST_CASE_METHOD(school, "a shared certificate leads to the sales page while lessons are on sale", "[holder]")
+{
+    add_design();
+    const auto anna = add_student();
+    finish_course(anna);
+    gateway.post(anna, query_value("select publish_path from accounts.v_awards"), {});
+    const auto page = [&] {
+        return gateway.get(anonymous_visitor(), certificate_path(certificate_of(anna).code)).text;
+    };
+    sql("insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');"
+        "insert into billing.products (product_id, seller_id, title, term)"
+        " select seller_id, seller_id, 'All', 'forever' from billing.sellers;"
+        "insert into billing.product_contents select product_id, 5 from billing.products;"
+        "insert into billing.prices select product_id, 'RUB', 0 from billing.products");
+    CHECK_THAT(page(), Contains("stepik.org/course/5"));
+    sql("update billing.products set state = 'on_sale'");
+    CHECK_THAT(page(), Contains("href=\"/shop?course=5\"") && !Contains("stepik.org"));
+    sql("update billing.product_contents set item_id = gen_random_uuid()"); // such as a ticket
+    CHECK_THAT(page(), Contains("stepik.org/course/5"));
 }
 
 } // namespace coursegate::rewards::tests

@@ -1,5 +1,5 @@
 """A student goes from the dashboard to the PDF and to LinkedIn, on the site and in the Mini App; the bot's menu
-leads there; an anonymous visitor checks the page and the signed file. The navigation has the page only for users
+leads there; an anonymous visitor checks the page and the signed file. The library has the page only for users
 with a certificate."""
 from support.phone import OFFSET, Phone, link_account
 from support.world import BOT_TOKEN, COURSE, eventually
@@ -30,8 +30,8 @@ def test_holder_finds_and_shares_the_certificate(school):
         lambda: world.sql("select 1 from rewards.certificates where user_id = %s", nameless["id"]),
     )
     for student, wanted in (
-        (holder, ["/certificates/" + code, "/certificates"]),
-        (nameless, ["/certificates"] * 2),
+        (holder, ["/certificates/" + code]),
+        (nameless, ["/certificates"]),
         (learner, []),
     ):
         link_account(world, student["user"], student["id"])

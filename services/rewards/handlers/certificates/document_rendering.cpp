@@ -30,6 +30,7 @@ constexpr pdf::colour white = 0xffffff;
 constexpr pdf::box frame{24, 24, pdf::a4_long - 48, pdf::a4_short - 48}; // printers leave the edge blank
 constexpr pdf::box band{frame.x, frame.y, 200, frame.height};
 constexpr pdf::box signature{500, 444, 200, 54};
+constexpr pdf::point seal{124, 146};
 constexpr double left = 272;
 constexpr double width = 498;
 constexpr images::limits signature_pixels{600, 162, 1024 * 1024}; // 216 to the inch
@@ -72,9 +73,8 @@ void add_rosette_ellipses(std::vector<pdf::ellipse>& to, pdf::ellipse one, int c
     }
 }
 
-std::vector<pdf::ellipse> seal_ellipses()
+std::vector<pdf::ellipse> seal_ellipses(pdf::point centre)
 {
-    constexpr pdf::point centre{124, 146};
     std::vector<pdf::ellipse> out{{centre, 78, 78}, {centre, 75, 75}, {centre, 27, 27}};
     add_rosette_ellipses(out, {centre, 72, 50}, 12);
     add_rosette_ellipses(out, {centre, 50, 30}, 9);
@@ -88,6 +88,15 @@ std::vector<pdf::ellipse> watermark_ellipses()
     return out;
 }
 
+void draw_band_with_seal(pdf::page& page, const pdf::box& area, pdf::point centre)
+{
+    using namespace paper_layout;
+    const auto [x, y] = centre;
+    page.fill_box(area, navy);
+    page.draw_ellipses(seal_ellipses(centre), area, gold, 0.6);
+    page.draw_line({{x - 13, y}, {x - 3, y + 10}, {x + 14, y - 10}}, gold, 3.5);
+}
+
 void draw_side_panel(pdf::page& page, const certificate_document& p, const document_labels& w)
 {
     using namespace paper_layout;
@@ -96,9 +105,7 @@ void draw_side_panel(pdf::page& page, const certificate_document& p, const docum
     const auto bottom = frame.y + frame.height;
     page.draw_line(
         {{band.width, 24.5}, {right, 24.5}, {right, bottom - 0.5}, {band.width, bottom - 0.5}}, gold, 1);
-    page.fill_box(band, navy);
-    page.draw_ellipses(seal_ellipses(), band, gold, 0.6);
-    page.draw_line({{111, 146}, {121, 156}, {138, 136}}, gold, 3.5);
+    draw_band_with_seal(page, band, seal);
     const auto code = images::make_qr_code(w.url);
     page.draw_bit_matrix({68, 390, 112, 112}, code.is_black, code.side);
     page.draw_text({34, 512, 180, 12}, w.qr_label, {"DejaVu Serif 9px", white, 1, true});
@@ -207,7 +214,7 @@ nlohmann::json document_view_data(
         {"date_label", w.date_label}, {"signer", p.signer}, {"signer_role", p.signer_role},
         {"signature", p.signature.value_or("")}, {"is_signed", !p.signer.empty() || p.signature},
         {"code", p.code}, {"address", w.url}, {"qr_label", w.qr_label}, {"qr_side", code.side},
-        {"qr_path", images::svg_path_of(code)}, {"seal", ellipses_json(seal_ellipses())},
+        {"qr_path", images::svg_path_of(code)}, {"seal", ellipses_json(seal_ellipses(paper_layout::seal))},
         {"watermark", ellipses_json(watermark_ellipses())}};
 }
 
@@ -226,6 +233,26 @@ std::string render_certificate_pdf(const texts::catalogue& translations, const c
         draw_signature(page, cached_signature_image(signature_png));
     draw_footer(page, p, w);
     return page.finish();
+}
+
+std::string render_certificate_preview(const texts::catalogue& translations, const certificate_document& p)
+{
+    using namespace paper_layout;
+    constexpr images::limits size{1200, 630, 250 * 1024};
+    const auto w = localize_document_labels(translations, p, "");
+    pdf::page page(size.width, size.height, p.language);
+    page.fill_box({0, 0, size.width, size.height}, white);
+    page.draw_line({{240, 24}, {1176, 24}, {1176, 606}, {240, 606}}, gold, 2);
+    draw_band_with_seal(page, {0, 0, 240, size.height}, {120, 315});
+    page.draw_text({300, 62, 820, 44}, p.school, {"DejaVu Serif 30px", navy});
+    page.draw_text({300, 132, 820, 44}, w.heading, {"DejaVu Serif 34px", dark_gold, 1, false, 10});
+    double y = 204;
+    y += page.draw_text({300, y, 820, 104}, p.name, {"DejaVu Serif 72px", navy}) + 24;
+    y += page.draw_text({300, y, 820, 66}, p.text, {"DejaVu Serif 28px", slate}) + 14;
+    page.draw_text({300, y, 820, 112}, p.title, {"DejaVu Serif 46px", navy});
+    page.draw_text({300, 544, 820, 34}, w.date, {"DejaVu Serif 26px", slate});
+    const auto pixels = page.finish();
+    return images::encode_jpeg({size.width, size.height, {pixels.begin(), pixels.end()}}, size);
 }
 
 } // namespace coursegate::rewards

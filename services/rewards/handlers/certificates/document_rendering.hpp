@@ -1,4 +1,4 @@
-// Renders a certificate as a PDF and as HTML. Both have the same content, in the certificate's language.
+// Renders a certificate as a PDF, as HTML and as an image, in the certificate's language.
 #pragma once
 
 #include "domain/certificates/document_content.hpp"
@@ -23,5 +23,9 @@ nlohmann::json document_view_data(
 // Throws std::runtime_error when Cairo fails.
 std::string render_certificate_pdf(const texts::catalogue& translations, const certificate_document& p,
     const std::string& site_url, std::string_view signature_png);
+
+// The JPEG of 1200 × 630 pixels that messengers and social networks show with a link. They show it small, so it has
+// only the main lines, in large type. Runs and throws like render_certificate_pdf().
+std::string render_certificate_preview(const texts::catalogue& translations, const certificate_document& p);
 
 } // namespace coursegate::rewards

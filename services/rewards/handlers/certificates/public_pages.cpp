@@ -1,4 +1,4 @@
-// The public certificate page, its PDF, and the verification of a signed file.
+// The public certificate page, its PDF and preview image, and the verification of a signed file.
 #include "handlers/certificates/document_rendering.hpp"
 #include "handlers/certificates/student_and_public_routes.hpp"
 #include "storage/certificates/certificates.hpp"
@@ -113,6 +113,23 @@ async::task<http::response> download_certificate_pdf(
     co_return out;
 }
 
+// Not cached here, so that the image disappears at once when the page becomes private or the certificate is revoked.
+async::task<http::response> serve_certificate_preview(
+    const context& ctx, http::request& request, const visitor& who)
+{
+    auto read = [&](db::transaction& tx) { return find_readable_certificate(tx, request, who); };
+    const auto c = co_await ctx.db.snapshot(read);
+    if (!c || c->withdrawn_at)
+        throw site::not_found("Image not found.", "code");
+    const auto draw = [&ctx, p = *c->newest] {
+        return render_certificate_preview(ctx.pages.translations(), p);
+    };
+    auto file = co_await ctx.pdf_threads->run(draw);
+    auto out = http::response::text(200, std::move(file), "image/jpeg");
+    out.headers.set("X-Robots-Tag", "noindex");
+    co_return out;
+}
+
 // The hash is the only key: a visitor who knows the hash has seen the document.
 async::task<http::response> serve_signature_image(const context& ctx, http::request& request, const visitor&)
 {
@@ -208,6 +225,9 @@ async::task<http::response> render_certificate_page(
     part.is_unlisted = true;
     part.summary = c.withdrawn_at ? tr.text(say("This certificate has been revoked"))
                                   : p.name + " " + p.text + " " + p.title + " · " + p.school;
+    // Social networks keep an image by its URL, so a corrected name needs a new one.
+    if (checked.verdict == authenticity::genuine)
+        part.image = ctx.site_url + certificate_path(c.code) + "/preview.jpg?v=" + std::to_string(c.version);
     co_return site::to_response(part, error.error.empty() ? 200 : 422);
 }
 
@@ -217,6 +237,7 @@ std::vector<site::inner_route> public_certificate_routes(const context& ctx)
     return {
         {"GET", "/certificates/{code}", by(certificate_page)},
         {"GET", "/certificates/{code}/certificate.pdf", by(download_certificate_pdf)},
+        {"GET", "/certificates/{code}/preview.jpg", by(serve_certificate_preview)},
         {"GET", "/certificates/signatures/{sha256}", by(serve_signature_image)},
         {"GET", "/certificates/check", by(verification_page)},
         {"POST", "/certificates/check", by(handle_verify_certificate)},

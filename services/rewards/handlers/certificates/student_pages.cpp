@@ -34,7 +34,7 @@ nlohmann::json requirement_checklist(const pending_certificate& p, const site::p
         has_next = has_next || !is_done;
     };
     for (const auto& c : p.courses)
-        add(tr.text(say("Pass all lessons in “{course}”"), {{"course", c.title}}),
+        add(tr.text(say("Pass all lessons in “{course}” on Stepik"), {{"course", c.title}}),
             tr.text(say("Passed: {passed} of {total}"),
                 {{"passed", tr.number(c.passed)}, {"total", tr.number(c.passable)}}),
             !lacks(requirement::lessons) || (c.passable > 0 && c.passed == c.passable),
@@ -111,7 +111,7 @@ async::task<http::response> share_own_certificate(
     const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
-    const auto share_method = f.text("way");
+    const auto share_method = f.text_or("way", "link");
     f.reject_unread_fields();
     if (share_method != "link" && share_method != "pdf" && share_method != "linkedin" &&
         share_method != "close")

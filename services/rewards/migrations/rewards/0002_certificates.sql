@@ -138,7 +138,8 @@ $$;
 -- `missing`: what an earned certificate waits for, of exam, purchase and name. The page is /certificates/<code>.
 create view v_certificates as
     select c.user_id, c.design_id, d.courses, coalesce(i.paper ->> 'title', d.title) as title, d.exam_id, c.code,
-           c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared
+           c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared,
+           (i.paper ->> 'date')::timestamptz as completed_at
     from certificates c join designs d using (design_id)
     left join issues i using (certificate_id, version)
     where d.is_on or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
@@ -157,11 +158,11 @@ create view certificates_faults as
         count(*) as n, 0::bigint as people, null::text as detail, null::jsonb as reasons
     from due where since < now() - interval '5 minutes' having count(*) > 0;
 
-create view v_certificate_holders as select user_id from v_certificates;
-
--- For the dashboard and the bot. `path` is the page of the student's next step.
+-- For the dashboard and the bot. `path` is the page of the student's next step. A POST to `publish_path` makes a
+-- private certificate public.
 create view v_awards as
     select user_id, courses, state, earned_at,
+        case when state = 'issued' and not is_shared then '/certificates/' || code || '/share' end as publish_path,
         case when missing[1] <> 'exam' or exam_id is not null then missing[1] end as missing,
         case when state <> 'earned' then '/certificates/' || code
             when missing[1] = 'exam' and exam_id is not null then '/exams/' || exam_id else '/certificates' end as path

@@ -34,7 +34,7 @@ struct own_certificates
 // The prospects are the designs that are enabled, and have a course in which the student is enrolled or was.
 own_certificates load_own_certificates(db::transaction& tx, const base::uuid& user_id);
 
-// Where a visitor enrolls in the course: the shop if the course is for buyers, else its page on Stepik.
+// Where a visitor enrolls in the course: the school's sales page if there is one, else its page on Stepik.
 std::string course_enrollment_url(db::transaction& tx, std::int64_t course_id);
 
 // The PNG of a signature; empty if there is none with this hash.

@@ -1,6 +1,7 @@
 #include "handlers/student/course_completion.hpp"
 
 #include "domain/errors.hpp"
+#include "storage/completion_link.hpp"
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -22,20 +23,12 @@ struct finished_course
     student_snapshot view{};
     std::size_t index = 0; // in view.courses
     std::optional<last_pass> last{};
+    completion_link link{};
 };
-
-bool sells_anything(const gateway& g)
-{
-    const auto empty = site::current_school().hidden_menu_paths;
-    return std::ranges::any_of(g.navigation, [&](const slices::navigation_entry& one) {
-        return slices::role_of_page(one.path) == slices::page_role::purchases &&
-               std::ranges::count(empty, one.path) == 0;
-    });
-}
 
 // The videos that are left to watch, then the student's other courses, then the shop.
 nlohmann::json next_step_links(
-    const gateway& g, const page_translator& tr, const dashboard_view& all, const course_view& finished)
+    const page_translator& tr, const dashboard_view& all, const course_view& finished)
 {
     auto out = nlohmann::json::array();
     std::vector<const lesson_view*> unseen;
@@ -51,10 +44,10 @@ nlohmann::json next_step_links(
         if (!c.progress.is_complete())
             out.push_back({{"path", "/dashboard#course-" + std::to_string(c.course_id)}, {"way", c.title},
                 {"about", c.progress.label}});
-    if (sells_anything(g))
+    if (site::current_school().sells_anything)
         out.push_back({{"path", slices::find_page_by_role(slices::page_role::shop).path},
             {"way", tr.text(say("Choose your next course"))}, {"about", ""}});
-    out.push_back({{"path", "/dashboard"}, {"way", tr.text(say("My courses"))}, {"about", ""}});
+    out.push_back({{"path", "/dashboard"}, {"way", tr.text(say("Home"))}, {"about", ""}});
     return out;
 }
 
@@ -69,21 +62,24 @@ nlohmann::json completion_json(const gateway& g, const visitor& who, const finis
         return out;
     const auto blank = who.first_name.empty() || who.last_name.empty() ? "" : " ";
     out["student"] = who.first_name + blank + who.last_name;
-    out["lessons"] = tr.plural(say("{n} lesson passed"), say("{n} lessons passed"), view.progress.passed);
+    out["lessons"] =
+        view.progress.counts_videos
+            ? tr.plural(say("{n} lesson watched"), say("{n} lessons watched"), view.progress.passed)
+            : tr.plural(say("{n} lesson passed"), say("{n} lessons passed"), view.progress.passed);
     if (found.last) {
         const auto day = tr.format_day(found.last->at);
         out["date"] = found.last->is_upper_bound ? tr.text(say("Completed on {date}"), {{"date", day}}) : day;
     }
     // The link leads to a public page. This page has a name on it, and stays the student's own.
-    const auto& reserved = found.view.courses[found.index].course.reserved;
-    const auto link = g.urls.site + (reserved && !reserved->path.empty() ? reserved->path : "/");
+    const auto link = g.urls.site + found.link.path;
+    out["publish_path"] = found.link.publish_path;
     const auto news = tr.text(say("I completed the course “{course}”!"), {{"course", view.title}});
     out["shared"] = news + " " + link;
     out["share_link"] = g.urls.telegram_links + "/share/url?url=" + base::percent_encode(link) +
                         "&text=" + base::percent_encode(news);
     if (const auto& c = view.certificate)
         out["certificate"] = {{"sentence", c->sentence}, {"action", c->action}, {"path", c->path}};
-    out["ways_on"] = next_step_links(g, tr, all, view);
+    out["ways_on"] = next_step_links(tr, all, view);
     return out;
 }
 
@@ -99,6 +95,7 @@ async::task<nlohmann::json> load_completion_data(gateway& g, http::request& requ
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "You do not have access to this course.", "course_id");
         out.index = static_cast<std::size_t>(found - all.begin());
+        out.link = find_completion_link(tx, who.user_id, course_id);
         if (out.view.student.stepik_user_id)
             out.last = last_pass_of(tx, course_id, *out.view.student.stepik_user_id);
         return out;
