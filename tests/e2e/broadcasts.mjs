@@ -17,7 +17,8 @@ const server = new SMTPServer({
   authOptional: true,
   disabledCommands: ['STARTTLS'],
   async onData(stream, session, done) {
-    const [head, ...body] = Buffer.concat(await stream.toArray()).toString().split('\r\n\r\n');
+    // The headers of the text part and the heading come before the text.
+    const [head, , , ...body] = Buffer.concat(await stream.toArray()).toString().split('\r\n\r\n');
     const to = session.envelope.rcptTo[0].address.split('@')[0];
     // The people of the scripts before this one get the notifications that have waited for a mail server.
     if (['olga', 'petro', 'rita', 'sam', 'tom', 'ulla'].includes(to)) emails.push({ to, head, text: decoded(body.join('\r\n\r\n')) });

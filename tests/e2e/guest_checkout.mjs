@@ -1,4 +1,4 @@
-// guest_checkout.mjs SITE SANDBOX PICTURES PRODUCT PORT STUDENT: the second part of tests/e2e/test_shop.py, and its
+// guest_checkout.mjs SITE SANDBOX PICTURES PRODUCT PORT STUDENT EVENT: the second part of tests/e2e/test_shop.py, and its
 // mail server. On the desktop an anonymous visitor buys by an email address alone, another by Telegram. On the phone a
 // student buys by Stepik, comes back by Telegram, and keeps one account.
 import assert from 'node:assert/strict';
@@ -7,7 +7,7 @@ import { SMTPServer } from 'smtp-server';
 import { assertAccessible } from './axe.mjs';
 import { forgetCookies, onEachScreen } from './browser.mjs';
 
-const [site, sandbox, images, product, port, student] = process.argv.slice(2);
+const [site, sandbox, images, product, port, student, event] = process.argv.slice(2);
 const atYooKassa = `${sandbox}/yookassa/pay/*`;
 
 const mailbox = new EventEmitter();
@@ -45,20 +45,24 @@ await onEachScreen(site, async (page, screen) => {
     await page.getByRole('heading', { name: /^Payment (successful|received)/ }).waitFor();
     await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
   };
-  const consentOnStepik = () => tap(page.locator(`button[name=allow][value="${student}"]`));
-
-  await clickBuy();
-  await checkPage('sign-in');
-  if (screen === 'desk') {
-    const message = once(mailbox, 'stranger@example.org', { signal: AbortSignal.timeout(120_000) });
-    await page.getByLabel('Email for receipt').fill('stranger@example.org');
+  const signInByEmail = async (address) => {
+    assert.equal(await page.locator('main :is(button, .button)').first().innerText(), 'Send code');
+    const message = once(mailbox, address, { signal: AbortSignal.timeout(120_000) });
+    await page.getByLabel('Email for receipt').fill(address);
     await tap(button('Send code'));
     await page.getByRole('heading', { name: 'Check your email' }).waitFor();
     await page.reload();
     await checkPage('digits');
     const [text] = await message;
-    await page.getByLabel('Verification code').fill(text.match(/Your verification code: (\d{8})/)[1]);
+    await page.getByLabel('Verification code').fill(text.match(/^(\d{8})\r$/m)[1]);
     await tap(button('Sign in'));
+  };
+  const consentOnStepik = () => tap(page.locator(`button[name=allow][value="${student}"]`));
+
+  await clickBuy();
+  await checkPage('sign-in');
+  if (screen === 'desk') {
+    await signInByEmail('stranger@example.org');
     await payOrder();
     assert.ok(taps <= 4, `${taps} taps`);
     console.log(`desk: bought by an e-mail address alone in ${taps} taps`);
@@ -111,5 +115,19 @@ await onEachScreen(site, async (page, screen) => {
   assert.equal(await page.getByRole('button', { name: /^Buy for/ }).count(), 0);
   await page.goto(`${site}/profile/join`);
   await checkPage('join');
+
+  await forgetCookies(page);
+  taps = 0;
+  await page.goto(site + event);
+  assert.match(await page.locator('.purchase-box').innerText(), /Add promo code.*tax ID \d+.*\d+\sdays/s);
+  await tap(link(/^Buy for 700/));
+  await page.getByText(/^Sign in to buy “Live coding: Entry” for 700/).waitFor();
+  await signInByEmail('guest@example.org');
+  await page.waitForURL(atYooKassa);
+  await tap(button(/^Pay .*700/));
+  await page.getByRole('img', { name: 'QR code for check-in' }).waitFor();
+  assert.match(await page.locator('.purchase').innerText(), /19:00 \(Moscow, UTC\+3\).*Tverskaya 7/s);
+  await checkPage('ticket');
+  assert.equal(taps, 4);
 }, [], [sandbox]);
 process.exit(0);

@@ -83,7 +83,7 @@ await onEachScreen(site, async (page, screen) => {
   await ask(screen === 'desk' ? 'refused@example.org' : 'nobody@example.org');
   await ask(email);
   const first = await set(`the first of ${screen}`);
-  assert.match(first.text, screen === 'desk' ? /^Subject: Set your password\r$/m : /^Subject: =\?UTF-8\?B\?/m);
+  assert.match(first.text, screen === 'desk' ? /^Subject: Set your password \| Coursegate\r$/m : /^Subject: =\?UTF-8\?B\?/m);
   assert.match(first.text, /^From: "Coursegate" <site@example\.org>\r$/m);
 
   await forgetCookies(page);

@@ -25,7 +25,11 @@ class Mailbox:
 
     async def handle_DATA(self, _server, _session, envelope):
         if envelope.rcpt_tos == ["mine@bob.example"]:
-            self.emails.put(email.message_from_bytes(envelope.content, policy=email.policy.default).get_content())
+            self.emails.put(
+                email.message_from_bytes(envelope.content, policy=email.policy.default)
+                .get_body(["plain"])
+                .get_content()
+            )
         return "250 OK"
 
 

@@ -55,6 +55,9 @@ constexpr db::statement delete_old{"mail.delete_old", R"(
     delete from mail_queue where created_at < now() - interval '1 day'
       and coalesce(charged_at < now() - interval '1 day', true) and ($1 or state not in ('waiting', 'sending')))"};
 
+constexpr db::statement select_branding{
+    "mail.select_branding", "select nullif(name, '') as name, accent from catalog.v_school"};
+
 constexpr std::chrono::seconds idle_delay{2};
 constexpr std::chrono::seconds server_retry_delay{5};
 // A longer wait would keep the daemon from stopping in time.
@@ -78,6 +81,22 @@ async::task<std::invoke_result_t<Body, db::transaction&>> transact_with_retry(db
         }
         co_await async::sleep_for(pause.next());
     }
+}
+
+std::optional<email_message> compose_email(
+    db::transaction& tx, const queue_hooks& hooks, const queued_email& l)
+{
+    auto out = hooks.render ? hooks.render(tx, l) : to_email_message(l);
+    if (!out)
+        return out;
+    out->id = base::to_string(l.id);
+    out->at = l.written_at;
+    out->language = l.language;
+    for (const auto& row : tx.exec(select_branding)) {
+        out->school = db::get_optional<std::string>(row, "name").value_or(out->school);
+        out->accent = db::get<std::string>(row, "accent");
+    }
+    return out;
 }
 
 metrics::counter& tries_counter(outcome how)
@@ -177,17 +196,12 @@ async::task<result> queue::deliver(const queued_email& l)
         co_return done;
     }
     try {
-        std::optional<email_message> text = to_email_message(l);
-        if (hooks_.render) {
-            auto write = [&](db::transaction& tx) { return hooks_.render(tx, l); };
-            text = co_await db_.transact(write);
-        }
+        auto compose = [&](db::transaction& tx) { return compose_email(tx, hooks_, l); };
+        const auto text = co_await db_.transact(compose);
         if (!text) {
             done.why = "the email is no longer needed";
             co_return done;
         }
-        text->id = base::to_string(l.id);
-        text->at = l.written_at;
         auto work = [server = *server_, text = *text] { return send(server, text); };
         done = co_await smtp_thread_.run(std::move(work));
     }

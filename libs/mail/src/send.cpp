@@ -1,12 +1,12 @@
 #include "coursegate/mail/mail.hpp"
 
+#include "mime_parts.hpp"
+
 #include "coursegate/base/enum_names.hpp"
 #include "coursegate/base/url.hpp"
 
 #include <curl/curl.h>
 
-#include <algorithm>
-#include <cstring>
 #include <memory>
 #include <stdexcept>
 #include <string_view>
@@ -20,22 +20,6 @@ void init_curl_once()
     static const CURLcode started = curl_global_init(CURL_GLOBAL_DEFAULT);
     if (started != CURLE_OK)
         throw std::runtime_error("could not initialize libcurl");
-}
-
-struct upload_state
-{
-    std::string_view rest;
-    bool begun = false;
-};
-
-std::size_t read_upload_chunk(char* to, std::size_t size, std::size_t count, void* from)
-{
-    auto& text = *static_cast<upload_state*>(from);
-    text.begun = true;
-    const auto take = std::min(size * count, text.rest.size());
-    std::memcpy(to, text.rest.data(), take);
-    text.rest.remove_prefix(take);
-    return take;
 }
 
 // Mail to a server on this machine needs no encryption.
@@ -76,16 +60,16 @@ std::string_view to_string(outcome o)
 // email has the same Message-ID, so most mail programs show it only once.
 result send(const settings& s, const email_message& l)
 {
-    const auto message = format_mime(l, s.from);
+    auto header_lines = format_headers(l, s.from);
     init_curl_once();
     const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(), &curl_easy_cleanup);
     const std::string from = "<" + s.from + ">";
-    const std::string to = "<" + l.to + ">";
-    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> recipients(
-        curl_slist_append(nullptr, to.c_str()), &curl_slist_free_all);
-    if (!curl || !recipients)
+    if (!curl)
         throw std::bad_alloc();
-    upload_state text{message};
+    const auto recipients = make_string_list({"<" + l.to + ">"});
+    const auto body = build_mime(curl.get(), l, s.site_url);
+    header_lines.push_back("Content-Type: " + body.type);
+    const auto headers = make_string_list(header_lines);
     const auto set = [&](CURLoption what, auto value) {
         if (curl_easy_setopt(curl.get(), what, value) != CURLE_OK)
             throw std::runtime_error("libcurl does not support a required SMTP option");
@@ -101,16 +85,17 @@ result send(const settings& s, const email_message& l)
         set(CURLOPT_CAINFO, s.ca_file.c_str());
     set(CURLOPT_MAIL_FROM, from.c_str());
     set(CURLOPT_MAIL_RCPT, recipients.get());
-    set(CURLOPT_READFUNCTION, &read_upload_chunk);
-    set(CURLOPT_READDATA, static_cast<void*>(&text));
-    set(CURLOPT_UPLOAD, 1L);
+    set(CURLOPT_HTTPHEADER, headers.get());
+    set(CURLOPT_MIMEPOST, body.parts.get());
     set(CURLOPT_TIMEOUT_MS, static_cast<long>(s.deadline.count()));
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(s.deadline.count()));
     set(CURLOPT_NOSIGNAL, 1L); // timeouts by signal are unsafe in a threaded process
     const auto rc = curl_easy_perform(curl.get());
     long code = 0;
     curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &code);
-    return result_from_curl_code(rc, code, text.begun);
+    curl_off_t sent_bytes = 0;
+    curl_easy_getinfo(curl.get(), CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
+    return result_from_curl_code(rc, code, sent_bytes > 0);
 }
 
 } // namespace coursegate::mail

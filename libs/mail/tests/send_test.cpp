@@ -44,7 +44,7 @@ TEST_CASE("an email is delivered unchanged")
     const auto taken = server.emails().at(0);
     CHECK(taken.find("To: <anna@example.org>\n") != std::string::npos);
     // The client doubles a dot that begins a line; the server takes it off again.
-    CHECK(taken.find("\n\n=46irst line.\n...and a dot.\n") != std::string::npos);
+    CHECK(taken.find("\n\nFirst line.\n...and a dot.\n") != std::string::npos);
 }
 
 TEST_CASE("the server's reply decides whether to retry")

@@ -8,6 +8,7 @@ std::optional<mail::settings> read_mail_settings(
     environment& env, const std::string& site, const std::string& what_for)
 {
     mail::settings out;
+    out.site_url = site;
     out.url = env.secret("SMTP_URL",
         "SMTP server for " + what_for + ": smtps://user:password@host, or smtp://host:587; empty: none",
         false);

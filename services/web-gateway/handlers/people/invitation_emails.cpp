@@ -6,6 +6,7 @@
 #include "storage/people/invitation_emails.hpp"
 
 #include "coursegate/input/mailbox.hpp"
+#include "coursegate/mail/layout.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/school_branding.hpp"
 #include "coursegate/slices/page_roles.hpp"
@@ -27,12 +28,12 @@ mail::queued_email build_invitation_email(const gateway& g, const due_invitation
     out.source = invitation_email_kind;
     out.subject = text(
         due.host.empty() ? say("You are invited to “{course}”") : say("{host} invited you to “{course}”"));
-    out.text = out.subject + ".\n\n" +
-               text(say("Your videos are ready. Open the link and sign in with this email address:")) + "\n" +
-               g.urls.site +
-               with_next_param("/login",
-                   due.is_guest ? slices::find_page_by_role(slices::page_role::invitations).path : "") +
-               "\n\n" + text(say("If you do not know the sender, delete this email or block them:")) + "\n" +
+    out.language = due.language;
+    const auto path = with_next_param(
+        "/login", due.is_guest ? slices::find_page_by_role(slices::page_role::invitations).path : "");
+    out.text = text(say("Your videos are ready. Open the link and sign in with this email address:")) + "\n" +
+               mail::link_paragraph(text(say("Sign in")), g.urls.site + path) + mail::footer_separator +
+               text(say("If you do not know the sender, delete this email or block them:")) + "\n" +
                g.urls.site + "/block-sender?token=" + base::to_string(due.token) + "\n";
     return out;
 }

@@ -5,9 +5,9 @@
 #include "storage/accounts/security_alerts.hpp"
 #include "storage/sign_in/email_sign_ins.hpp"
 
+#include "coursegate/mail/layout.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
-#include "coursegate/site/school_branding.hpp"
 
 namespace coursegate::web_gateway {
 namespace {
@@ -19,6 +19,7 @@ struct email_template
     std::string_view before;
     std::string_view after;
     std::string_view link_path; // the link's token, if any, is appended; empty: the token alone
+    std::string_view button = say("Sign in");
 };
 
 email_template email_template_for(std::string_view kind)
@@ -29,7 +30,7 @@ email_template email_template_for(std::string_view kind)
     if (kind == "password_link")
         return {say("Set your password"),
             say("We received a request to set a password for this email address. Set it here:"), works_once,
-            "/login/password/set?token="};
+            "/login/password/set?token=", say("Set password")};
     if (kind == "sign_in_link")
         return {say("Your sign-in link"),
             say("Here is the sign-in link you requested. It can be used once and expires in one hour:"),
@@ -39,12 +40,12 @@ email_template email_template_for(std::string_view kind)
             say("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
                 "you requested it, no action is needed."),
             say("If you did not, sign out of all devices in your profile and contact the course team."),
-            "/profile"};
+            "/profile", say("Open profile")};
     if (kind == "email_link")
         return {say("Verify your email"),
             say("We received a request to add this email address to an account. To verify it, open this "
                 "link in the browser where you are signed in:"),
-            works_once, "/profile/email/confirm?token="};
+            works_once, "/profile/email/confirm?token=", say("Verify email")};
     if (kind == "email_taken")
         return {say("Your email address was entered for another account"),
             say("We received a request to add this email address to another account. It already belongs to "
@@ -73,7 +74,7 @@ email_template email_template_for(std::string_view kind)
         say("The sign-in methods for your account have changed:"),
         say("If this was you, no action is needed. If not, sign in and remove anything you do not "
             "recognize:"),
-        "/profile"};
+        "/profile", say("Open profile")};
 }
 
 // The code comes first, so that a phone's notification shows it. The email is the same for every address.
@@ -86,12 +87,13 @@ mail::email_message render_sign_in_email(
     };
     mail::email_message out;
     out.to = due.to;
-    out.from_name = name_of_school();
     out.subject = text(say("{code} is your verification code"));
     out.text =
-        text(say("Your verification code: {code}. It expires in 10 minutes.")) + "\n\n" +
-        text(say("Or use this link. It can be used once and expires in one hour:")) + "\n" + g.urls.site +
-        "/login/email/link?token=" + secret.substr(email_code_digits) + "\n\n" +
+        text(say("Enter this code to sign in. It expires in 10 minutes.")) + "\n\n" + digits + "\n\n" +
+        text(say("Or use this link. It can be used once and expires in one hour:")) + "\n" +
+        mail::link_paragraph(text(say("Sign in")),
+            g.urls.site + "/login/email/link?token=" + secret.substr(email_code_digits)) +
+        "\n" +
         text(
             say("Do not share the code or the link. If you did not request this email, you can ignore it.")) +
         "\n";
@@ -103,11 +105,8 @@ mail::email_message render_account_email(
 {
     if (due.kind == sign_in_email_kind)
         return render_sign_in_email(g, due, secret);
-    if (due.kind == invitation_email_kind) {
-        auto out = mail::to_email_message(due);
-        out.from_name = name_of_school();
-        return out;
-    }
+    if (due.kind == invitation_email_kind)
+        return mail::to_email_message(due);
     const auto content = email_template_for(due.kind);
     const auto text = [&](std::string_view msgid) {
         return g.pages.text(due.language, msgid, {{"email", email}});
@@ -119,15 +118,14 @@ mail::email_message render_account_email(
             changes += "\n- " + translate_error(g.pages, due.language, change);
     }
     const auto token = changes.empty() ? secret : std::string();
-    const bool has_link = !token.empty();
-    const auto address =
-        content.link_path.empty() ? token : g.urls.site + std::string(content.link_path) + token;
+    const auto action = content.link_path.empty() ? "\n" + token + "\n"
+                                                  : mail::link_paragraph(text(content.button),
+                                                        g.urls.site + std::string(content.link_path) + token);
+    const auto after = "\n" + text(content.after) + "\n";
     mail::email_message out;
     out.to = due.to;
-    out.from_name = name_of_school();
     out.subject = text(content.subject);
-    out.text = text(content.before) + changes + "\n\n" + (has_link ? address : text(content.after)) + "\n\n" +
-               (has_link ? text(content.after) : address) + "\n";
+    out.text = text(content.before) + changes + "\n" + (token.empty() ? after + action : action + after);
     return out;
 }
 

@@ -9,4 +9,4 @@ create table school (
     changed_at timestamptz not null default now()
 );
 
-create view v_school as select name from school;
+create view v_school as select name, accent from school;

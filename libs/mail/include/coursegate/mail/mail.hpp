@@ -1,4 +1,4 @@
-// Sends a plain-text email to one recipient over SMTP (libcurl underneath; its header stays in src/). Calls block:
+// Sends an email to one recipient over SMTP (libcurl underneath; its header stays in src/). Calls block:
 // they belong on a worker thread (async/thread_pool.hpp).
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::mail {
 
@@ -22,24 +23,43 @@ struct settings
     std::string ca_file;                        // empty: the system's certificates
     std::chrono::milliseconds deadline{20'000}; // for the whole send()
     int daily_budget = default_daily_budget;    // of the queue, for emails to unverified addresses
+    std::string site_url{};                     // only links to this site are shown by their label
+};
+
+struct attachment
+{
+    std::string name; // ASCII; its extension gives the media type
+    std::string content;
+};
+
+// Shown above the main action. The text version has only the caption and the URL.
+struct inline_image
+{
+    std::string caption;
+    std::string url;
+    std::string png;
 };
 
 struct email_message
 {
     std::string to;      // an address
     std::string subject; // UTF-8, one line
-    std::string text;    // UTF-8
+    std::string text;    // UTF-8; layout.hpp says how it becomes HTML
     std::string id;      // Message-ID before its @: the same for each try of one email
     base::time_point at{};
-    std::string from_name{};       // UTF-8, one line: the sender's display name; may be empty
+    std::string school = "Coursegate"; // UTF-8, one line; the queue sets this and the next two
+    std::string accent{};              // "#rrggbb"; empty: the default
+    std::string language{};
     std::string reply_to{};        // an address; empty: none
     std::string unsubscribe_url{}; // takes the one-click POST of RFC 8058; empty: none
+    std::vector<inline_image> images{};
+    std::vector<attachment> attachments{};
 };
 
-// The email as it goes out (RFC 5322; the text in quoted-printable, a subject that is not ASCII in encoded words).
+// The headers of RFC 5322, without those of MIME. The sender and the subject name the school.
 // Throws std::invalid_argument for an address or an id that would not be one word of printable ASCII, for a line break
 // in the subject, and for text that is not UTF-8, because an email's content comes from users.
-std::string format_mime(const email_message& l, const std::string& from);
+std::vector<std::string> format_headers(const email_message& l, const std::string& from);
 
 enum class outcome
 {
@@ -57,7 +77,7 @@ struct result
     std::string why; // a message for operators; never an address, a password or what was in the email
 };
 
-// Throws std::invalid_argument as format_mime does.
+// Throws std::invalid_argument as format_headers does.
 result send(const settings& s, const email_message& l);
 
 } // namespace coursegate::mail

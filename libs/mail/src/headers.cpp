@@ -11,8 +11,7 @@
 namespace coursegate::mail {
 namespace {
 
-constexpr std::string_view line_end = "\r\n";
-constexpr std::size_t max_line_length = 76; // RFC 2045 6.7: of quoted-printable text, without its end
+constexpr std::size_t max_line_length = 76; // RFC 2047 2
 
 bool is_printable(char c)
 {
@@ -72,6 +71,10 @@ std::string encode_rfc2047_words(const std::string& subject)
                 break;
             size += next;
         }
+        // Some parsers put a space between the encoded words of a name, so break where there is one already.
+        if (const auto space = subject.substr(at, size).rfind(' ');
+            at + size < subject.size() && space != subject.npos)
+            size = space + 1;
         if (!out.empty())
             out += "\r\n ";
         out += begin;
@@ -91,41 +94,6 @@ std::string encode_subject(const std::string& subject)
         subject.size() <= 60 && subject.find("=?") == subject.npos &&
         std::all_of(subject.begin(), subject.end(), [](char c) { return c == ' ' || is_printable(c); });
     return is_plain ? subject : encode_rfc2047_words(subject);
-}
-
-// RFC 2045 6.7.
-std::string quoted_printable(std::string_view text)
-{
-    require_utf8(text);
-    std::string out;
-    std::size_t width = 0;
-    const auto add = [&](std::string_view chunk) {
-        if (width + chunk.size() >= max_line_length) { // leaves room for the "=" of a soft break
-            out += "=\r\n";
-            width = 0;
-        }
-        out += chunk;
-        width += chunk.size();
-    };
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        const char c = text[at];
-        if (c == '\n') {
-            out += line_end;
-            width = 0;
-            continue;
-        }
-        if (c == '\r' && at + 1 < text.size() && text[at + 1] == '\n')
-            continue;
-        const bool ends_line = at + 1 == text.size() || text[at + 1] == '\n' || text[at + 1] == '\r';
-        const bool is_blank = (c == ' ' || c == '\t') && !ends_line;
-        // A dot at the beginning of a line is safe (the client doubles it). A leading F is encoded so that no
-        // mail software rewrites "From ".
-        if (c != '=' && (is_printable(c) || is_blank) && !(width == 0 && c == 'F'))
-            add({&c, 1});
-        else
-            add(fmt::format("={:02X}", static_cast<unsigned char>(c)));
-    }
-    return out;
 }
 
 // RFC 5322 3.3, in English whatever the locale.
@@ -161,28 +129,28 @@ std::string format_display_name(const std::string& name)
 
 } // namespace
 
-std::string format_mime(const email_message& l, const std::string& from)
+std::vector<std::string> format_headers(const email_message& l, const std::string& from)
 {
     require_ascii_token(l.to, "the recipient address");
     require_ascii_token(from, "the sender address");
     require_ascii_token(l.id, "the message ID");
     const auto host = from.substr(from.find('@') + 1);
-    std::string replies;
+    require_utf8(l.text);
+    const auto subject =
+        l.subject.find(l.school) == l.subject.npos ? l.subject + " | " + l.school : l.subject;
+    std::vector<std::string> out{"From: " + format_display_name(l.school) + "<" + from + ">",
+        "To: <" + l.to + ">", "Subject: " + encode_subject(subject), "Date: " + format_date(l.at),
+        "Message-ID: <" + l.id + "@" + host + ">", "Auto-Submitted: auto-generated"};
     if (!l.reply_to.empty()) {
         require_ascii_token(l.reply_to, "the reply-to address");
-        replies = "\r\nReply-To: <" + l.reply_to + ">";
+        out.push_back("Reply-To: <" + l.reply_to + ">");
     }
     if (!l.unsubscribe_url.empty()) {
         require_ascii_token(l.unsubscribe_url, "the unsubscribe link");
-        replies += "\r\nList-Unsubscribe: <" + l.unsubscribe_url +
-                   ">\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click";
+        out.push_back("List-Unsubscribe: <" + l.unsubscribe_url + ">");
+        out.emplace_back("List-Unsubscribe-Post: List-Unsubscribe=One-Click");
     }
-    return "From: " + format_display_name(l.from_name) + "<" + from + ">\r\nTo: <" + l.to + ">" + replies +
-           "\r\nSubject: " + encode_subject(l.subject) + "\r\nDate: " + format_date(l.at) +
-           "\r\nMessage-ID: <" + l.id + "@" + host +
-           ">\r\nMIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
-           "Content-Transfer-Encoding: quoted-printable\r\nAuto-Submitted: auto-generated\r\n\r\n" +
-           quoted_printable(l.text) + "\r\n";
+    return out;
 }
 
 } // namespace coursegate::mail
