@@ -1,9 +1,12 @@
 // box-office: events, tickets, check-in and reminders. Wiring only.
 #include "handlers/context.hpp"
 #include "handlers/tickets/routes.hpp"
+#include "handlers/wallet/wallet_routes.hpp"
 #include "storage/account_merge_and_deletion.hpp"
 #include "storage/reminders/reminders.hpp"
+#include "storage/tickets/deliveries.hpp"
 
+#include "coursegate/async/background_loop.hpp"
 #include "coursegate/runtime/account_hooks.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/inner_server.hpp"
@@ -26,12 +29,15 @@ try {
 
     const site::pages pages;
     const context ctx{db, daemon.keys(), pages, site_url};
-    daemon.run_periodically(std::chrono::seconds(5), "reminders",
-        [&ctx] { return send_reminders(ctx.db, ctx.keys, ctx.pages.translations()); });
+    daemon.run_periodically(
+        std::chrono::seconds(5), "reminders", [&ctx] { return send_reminders(ctx.db, ctx.keys); });
     daemon.run_periodically(std::chrono::hours(1), "purge-reminders",
         [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
+    async::loop deliveries{
+        daemon.executor(), "ticket-deliveries", [&ctx] { return deliver_next_tickets(ctx); }};
+    db.on_commit(deliveries_topic, deliveries.waker());
     site::inner_server server{daemon, inner, pages, routes(ctx)};
-    return daemon.run({}, {server});
+    return daemon.run({deliveries}, {server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

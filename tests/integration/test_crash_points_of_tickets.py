@@ -76,7 +76,10 @@ class TicketCrashRun(CrashRun):
         return (
             self.world.sql("select count(*) from billing.refunds where state = 'returned'")[0][0] >= self.passed
             and len(find_notifications(self.world, "ticket/%/issue/2")) >= 2 * self.passed
-            and not self.world.sql("select 1 from tickets.outbox union all select 1 from billing.outbox")
+            and not self.world.sql(
+                "select 1 from tickets.deliveries union all select 1 from tickets.outbox"
+                " union all select 1 from billing.outbox"
+            )
         )
 
     def assert_once(self):

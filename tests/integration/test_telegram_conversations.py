@@ -25,6 +25,7 @@ LANGUAGES = ("ru", "uk", "en")
 SPEEDUP = 10  # than Telegram, which takes a message a second for each chat
 # text that differs between runs
 VARIABLE = [
+    (re.compile(r"(Order|Заказ|Замовлення) \d+\."), r"\1 <number>."),
     (re.compile(r"\b\d+ (s|с|seconds?|сек\w*)\b"), "<seconds>"),
     (re.compile(r"just now|только что|(?<!, )щойно|\b\d+ (minute|минут|хвилин)\w* (ago|назад|тому)"), "<moments ago>"),
     (re.compile(r"(today|сегодня|сьогодні|\b\d+ \w+( (?!2090)\d{4})?) (at|в|об?) \d\d:\d\d(?= \()"), "<soon>"),
@@ -52,7 +53,6 @@ class Conversation:
     def __init__(self, world, telegram_id, name):
         self.world, self.phone = world, Phone(world, telegram_id)
         self.seen = {}
-        self.excluded_path = None  # messages with a button to this path
         self.lines = [f"=== {name} ==="]
 
     def write(self, text, shown=None):
@@ -106,9 +106,7 @@ class Conversation:
             ),
         )
         for m in self.phone.messages():
-            if self.seen.get(m["message_id"]) == m or any(
-                self.excluded_path and self.excluded_path in value for _, _, value in Phone.buttons(m)
-            ):
+            if self.seen.get(m["message_id"]) == m:
                 continue
             text = m.get("text") or "(a picture) " + m["caption"]
             for pattern, name in VARIABLE:
@@ -160,13 +158,27 @@ def student_conversation(world, language, stepik_id, lessons):
     c.write("/start")
     for begins in ("back_", "sec_", "back_", "courses", "back_", "sec_", f"lesson_{COURSE}_{lessons[0]}", "sec_"):
         c.press(begins)
-    for text in ("/courses", "/next", "/my", "/why", "/help", "/menu", "hello", "/nonsense"):
+    for text in (
+        "/home",
+        "/library",
+        "/catalog",
+        "/profile",
+        "/next",
+        "/my",
+        "/why",
+        "/help",
+        "/menu",
+        "hello",
+        "/nonsense",
+    ):
         c.write(text)
     c.record_event("a lesson is passed on Stepik", lambda: world.pass_lesson(stepik_id, lessons[0]))
     for text in ("/check", "/my", "/paysupport", "/site", "/notify"):
         c.write(text)
     c.press("notify_quiet")
     c.press("notify_zone_Europe/Moscow")
+    for begins in ("notify_topic", "notify_topic_0_news", "notify_topic_1_news"):
+        c.press(begins)
     c.write("/lang")
     c.press(f"lang_{language}")
     c.write("/stop")
@@ -245,7 +257,6 @@ def attendee_conversation(school, language):
     person = add_person(school, "Anna", "Bell", language)
     c = Conversation(school.world, add_telegram(school, person).id, "a ticket's holder")
     c.seen = {m["message_id"]: m for m in c.phone.messages()}
-    c.excluded_path = "/purchases/"  # billing's notification comes before or after the ticket
     c.record_event("a free ticket is taken", lambda: (buy(school, person, show), wait_for_ticket_images(c, 1)))
     c.write("/menu")
     return c, show

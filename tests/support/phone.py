@@ -55,7 +55,9 @@ class Phone:
 
         def look():
             for message in reversed(self.messages()):
-                if message["message_id"] > after and all(w in message.get("text", "") for w in fragments):
+                if message["message_id"] > after and all(
+                    w in message.get("text", message.get("caption", "")) for w in fragments
+                ):
                     return message
             return None
 

@@ -98,9 +98,8 @@ constexpr db::statement select_refund_made{"billing.refund_made", R"(
       (select min((c ->> 'course_id')::bigint) from jsonb_array_elements(o.contents) c) as course_id
     from billing.refunds r join billing.payments p using (payment_id) join billing.orders o using (order_id) where refund_id = $1)"};
 
-// A listing with a date is a ticket, and the title of its page is the title of the event.
-constexpr db::statement select_event_title{"billing.event_title", R"(
-    select listed_title from billing.products where product_id = $1 and happens_at is not null and listed_title <> '')"};
+constexpr db::statement select_self_confirmed{"billing.select_self_confirmed",
+    "select from billing.order_goods join billing.v_self_confirmed_goods using (item_id) where order_id = $1"};
 
 constexpr db::statement select_language{
     "billing.language_of_buyer", "select locale from accounts.v_notice_settings where user_id = $1"};
@@ -123,6 +122,7 @@ events::notice_wanted order_notification(events::sender from, const order& o, co
     values.emplace("title", title_with_quantity(o.title, o.quantity));
     const auto id = base::to_string(o.order_id);
     events::notice_wanted n(from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
+    n.topic = events::topics::purchases;
     n.set_link("/purchases/" + id, say("View purchase"));
     return n;
 }
@@ -152,21 +152,19 @@ std::string_view purchase_notification_text(const order& o)
 
 events::notice_wanted purchase_notification(db::transaction& tx, const order& o, std::int64_t course_id)
 {
-    std::string_view heading = say("You now have access to “{title}”");
-    std::map<std::string, std::string> values;
-    if (const auto found = tx.exec(select_event_title, o.product_id); !found.empty()) {
-        heading = o.quantity > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”");
-        values["title"] = db::get<std::string>(found[0], "listed_title");
-    }
-    auto n = order_notification(events::sender::course_if(o.is_given, course_id), o, "paid", heading,
-        purchase_notification_text(o), std::move(values));
-    if (o.opens != unlock_mode::no_videos) {
-        static const texts::catalogue all;
-        texts::user_locale buyer;
-        for (const auto& r : tx.exec(select_language, o.user_id))
-            buyer.language = db::get<std::string>(r, "locale");
-        n.values["how"] = unlock_mode_text(texts::localizer(all, buyer), o.opens);
-    }
+    static const texts::catalogue all;
+    texts::user_locale buyer;
+    for (const auto& r : tx.exec(select_language, o.user_id))
+        buyer.language = db::get<std::string>(r, "locale");
+    const texts::localizer tr(all, buyer);
+    auto n = order_notification(events::sender::course_if(o.is_given, course_id), o, "paid",
+        say("You now have access to “{title}”"), purchase_notification_text(o), {});
+    n.order_id = o.order_id;
+    if (o.opens != unlock_mode::no_videos)
+        n.values["how"] = unlock_mode_text(tr, o.opens);
+    if (!o.is_given)
+        n.details = tr.text(say("Order {number}. Total: {total}"),
+            {{"number", std::to_string(o.number)}, {"total", format_money(o.total, buyer.language)}});
     if (o.ends_at)
         n.times = {{"ends", *o.ends_at}};
     n.course_id = course_id;
@@ -220,7 +218,8 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
         news.push_back(entitlement_changed_event(o.user_id, course_id, because));
     const auto make_notification =
         db::get<bool>(r, "has_open_amount") ? custom_amount_notification : purchase_notification;
-    news.push_back(events::wrap(service, make_notification(tx, o, courses.at(0)), because));
+    if (tx.exec(select_self_confirmed, order_id).empty())
+        news.push_back(events::wrap(service, make_notification(tx, o, courses.at(0)), because));
     if (!o.is_given)
         news.push_back(events::wrap(service, order_paid_event(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);

@@ -66,20 +66,21 @@ private:
 
 } // namespace
 
-TEST_CASE("the purchase notification for a ticket names the event", "[pieces]")
+TEST_CASE("an order has one confirmation with its amount, unless its slice confirms it", "[pieces]")
 {
     seat_shop s;
-    const auto notification = [&](int quantity) {
-        const auto o = s.order_seats(s.add_buyer(), quantity).order;
+    const auto confirmations = [&] {
+        const auto o = s.order_seats(s.add_buyer(), 3, "LESS").order;
         s.pay_in_full(o);
-        return s.query_value("select body from billing.outbox where body::json->'data'->>'fact' = 'order/" +
-                             seat_shop::uuid_text(o.order_id) + "/paid'");
+        return s.query_value(
+            "select coalesce(string_agg(body::json->'data'->>'details', '|'), '') from billing.outbox"
+            " where body::json->'data'->>'fact' = 'order/" +
+            seat_shop::uuid_text(o.order_id) + "/paid'");
     };
-    CHECK_THAT(notification(1), Catch::Contains("You now have access to"));
-    s.sql("update billing.products set listed_title = 'Premiere', happens_at = now() + interval '1 day'"
-          " where title = 'seat'");
-    CHECK_THAT(notification(1), Catch::Contains("Your ticket for") && Catch::Contains("\"Premiere\""));
-    CHECK_THAT(notification(2), Catch::Contains("Your tickets for") && Catch::Contains("\"Premiere\""));
+    CHECK(confirmations() == "Заказ 1. Итого: 2\u00a0975\u00a0₽");
+    s.sql(
+        "create or replace view billing.v_self_confirmed_goods as select 'test' as slice, item_id from billing.order_goods");
+    CHECK(confirmations().empty());
 }
 
 TEST_CASE("each item is refunded once, and the prorated shares add up", "[pieces]")

@@ -1,3 +1,4 @@
+#include "handlers/wallet/wallet_routes.hpp"
 #include "storage/reminders/reminders.hpp"
 #include "storage/tickets/tickets.hpp"
 #include "tests/fixture.hpp"
@@ -40,8 +41,7 @@ struct reminder_fixture : school
         using namespace boost::asio::experimental::awaitable_operators;
         sql("delete from tickets.outbox");
         testkit::run(loop, [this]() -> async::task<void> {
-            co_await (send_reminders(pool, keys, pages.translations()) &&
-                      send_reminders(pool, keys, pages.translations()));
+            co_await (send_reminders(pool, keys) && send_reminders(pool, keys));
         });
         return query_value(R"(
             select coalesce(string_agg(concat_ws(' ', u.first_name, split_part(n->>'fact', '/', 4),
@@ -78,8 +78,7 @@ TEST_CASE("attendees are reminded a day and an hour before, once for each start 
     CHECK(s.send_due_reminders().empty());
     s.set_start_in("23 hours");
     s.sql("alter table tickets.outbox add constraint crashes check (false) not valid");
-    CHECK_THROWS(
-        testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys, s.pages.translations()); }));
+    CHECK_THROWS(testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys); }));
     s.sql("alter table tickets.outbox drop constraint crashes");
     // Clara is the author, and telegram-bot applies no limit to staff.
     CHECK(s.send_due_reminders() == "Anna day, Clara day unasked, Student day unasked");
@@ -109,6 +108,31 @@ TEST_CASE("attendees are reminded a day and an hour before, once for each start 
     s.transact([&](db::transaction& tx) { delete_user_reminders(tx, late.user_id); });
     CHECK(s.query_number(
               "select count(*) from tickets.reminders where user_id = " + s.quoted(late.user_id)) == 0);
+}
+
+TEST_CASE(
+    "tickets are delivered once despite a crash, without those that were transferred meanwhile", "[wallet]")
+{
+    using namespace boost::asio::experimental::awaitable_operators;
+    reminder_fixture s;
+    s.add_show();
+    s.transact([&](db::transaction& tx) { ensure_signing_key(tx, s.keys); });
+    const auto anna = s.add_ticket_holder("Anna");
+    s.add_ticket_holder("Friend", "issue = 2");
+    s.sql("update tickets.tickets set buyer_id = " + s.quoted(anna.user_id) +
+          ";"
+          "insert into tickets.deliveries select 'bought', 'made', array_agg(ticket_id) from tickets.tickets;"
+          "alter table tickets.outbox add constraint crashes check (false) not valid");
+    const auto deliver = [&]() -> async::task<void> { co_await deliver_next_tickets(s.ctx); };
+    CHECK_THROWS(testkit::run(s.loop, deliver));
+    s.sql("update tickets.deliveries set created_at = now() - interval '2 minutes'");
+    CHECK(s.query_value("select kind from tickets.tickets_faults") == "tickets_missing");
+    s.sql("alter table tickets.outbox drop constraint crashes");
+    testkit::run(s.loop, [&]() -> async::task<void> { co_await (deliver() && deliver()); });
+    CHECK(s.query_value(
+              "select string_agg(name, ' ' order by name) from tickets.outbox,"
+              " json_object_keys(body::json #> '{data,attachments}') name") == "event.ics ticket-1.pdf");
+    CHECK(s.query_number("select count(*) from tickets.deliveries") == 0);
 }
 
 TEST_CASE("a paid ticket that cannot be issued yet is listed as pending, then shown, and removed with its "

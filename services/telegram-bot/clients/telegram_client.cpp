@@ -41,7 +41,7 @@ async::task<base::result<telegram_response>> telegram_client::call(
 }
 
 async::task<base::result<telegram_response>> telegram_client::send_photo(const std::string& bot,
-    std::int64_t chat_id, const std::string& png, const std::string& caption,
+    std::int64_t chat_id, const std::string& png, const std::map<std::string, std::string>& parameters,
     std::chrono::milliseconds deadline)
 {
     const auto boundary = base::to_hex(base::random_bytes(16)); // so that no caption can contain it
@@ -49,10 +49,11 @@ async::task<base::result<telegram_response>> telegram_client::send_photo(const s
         return "--" + boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"" + more +
                "\r\n\r\n" + value + "\r\n";
     };
-    auto body = part("chat_id", std::to_string(chat_id)) + part("caption", caption) +
-                part("parse_mode", "HTML") + part("disable_notification", "true") +
-                part("photo", png, "; filename=\"picture.png\"\r\nContent-Type: image/png") + "--" +
-                boundary + "--\r\n";
+    auto body = part("chat_id", std::to_string(chat_id));
+    for (const auto& [name, value] : parameters)
+        body += part(name, value);
+    body += part("photo", png, "; filename=\"picture.png\"\r\nContent-Type: image/png") + "--" + boundary +
+            "--\r\n";
     return post(bot, "sendPhoto", "multipart/form-data; boundary=" + boundary, std::move(body), deadline);
 }
 

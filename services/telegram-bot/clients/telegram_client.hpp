@@ -43,7 +43,8 @@ public:
 
     // Uploads a PNG as a message without sound. `caption` is Telegram's HTML. Responses and errors as for call().
     async::task<base::result<telegram_response>> send_photo(const std::string& bot, std::int64_t chat_id,
-        const std::string& png, const std::string& caption, std::chrono::milliseconds deadline);
+        const std::string& png, const std::map<std::string, std::string>& parameters,
+        std::chrono::milliseconds deadline);
 
     // The bytes of a file at `path`, as getFile names it; the caller has checked the path. Errors: http::errc,
     // too_large beyond `limit` bytes, bad_response for another status than 200.

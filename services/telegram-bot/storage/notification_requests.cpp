@@ -43,6 +43,21 @@ constexpr db::statement update_undelivered{"telegram.tell_wanted_anew", R"(
       tried_telegram = tried_telegram or notice_id = any ($2::uuid[])
     where notice_id = any ($1::uuid[]))"};
 
+constexpr db::statement select_request_of{"telegram.select_request_of",
+    "select wanted from telegram.wanted_notices where notice_id = $1 and wanted is not null"};
+
+constexpr db::statement erase_abandoned{"telegram.erase_abandoned_requests", R"(
+    update telegram.wanted_notices w set wanted = null from telegram.notices n
+    where n.notice_id = w.notice_id and n.channel = 'email' and n.state = 'waiting' and w.wanted is not null
+      and not exists (select from telegram.mail_queue where letter_id = n.notice_id))"};
+
+events::notice_wanted read_requested_event(const pqxx::row& r)
+{
+    events::envelope around;
+    around.data = db::get<std::string>(r, "wanted");
+    return events::unwrap<events::notice_wanted>(around).value();
+}
+
 } // namespace
 
 void save_notification_request(db::transaction& tx, const events::notice_wanted& what)
@@ -55,13 +70,20 @@ void save_notification_request(db::transaction& tx, const events::notice_wanted&
 std::vector<notification_request> list_pending_requests(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<notification_request> out;
-    for (const auto& r : tx.exec(select_waiting, user_id)) {
-        events::envelope around;
-        around.data = db::get<std::string>(r, "wanted");
-        out.push_back(
-            {events::unwrap<events::notice_wanted>(around).value(), db::get<bool>(r, "tried_telegram")});
-    }
+    for (const auto& r : tx.exec(select_waiting, user_id))
+        out.push_back({read_requested_event(r), db::get<bool>(r, "tried_telegram")});
     return out;
+}
+
+std::optional<events::notice_wanted> find_request_of(db::transaction& tx, const base::uuid& notification_id)
+{
+    const auto rows = tx.exec(select_request_of, notification_id);
+    return rows.empty() ? std::nullopt : std::optional(read_requested_event(rows[0]));
+}
+
+void erase_abandoned_requests(db::transaction& tx)
+{
+    tx.exec(erase_abandoned);
 }
 
 void drop_notification_request(db::transaction& tx, const events::notice_wanted& what, const std::string& why)

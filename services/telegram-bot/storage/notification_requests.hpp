@@ -27,6 +27,11 @@ void drop_notification_request(
 void link_request_to_notification(
     db::transaction& tx, const events::notice_wanted& what, const base::uuid& notification_id);
 
+// The request behind a notification that has not ended yet; nullopt if there is none.
+std::optional<events::notice_wanted> find_request_of(db::transaction& tx, const base::uuid& notification_id);
+// Erases the texts and files of emails that left the queue without an outcome, because SMTP_URL was removed.
+void erase_abandoned_requests(db::transaction& tx);
+
 // Erases the texts of these notifications, which were sent or can't be sent.
 void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& notifications);
 // Requeues notifications that Telegram did not deliver; those in `refused` go by email. See collect_delivery_results.

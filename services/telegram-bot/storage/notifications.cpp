@@ -37,7 +37,7 @@ constexpr db::statement lock_due_subscriber{"telegram.lock_due_subscriber",
 
 constexpr db::statement select_settings{"telegram.select_settings", R"(
     select now() as now, locale, time_zone, coalesce(telegram_id, 0) as telegram_id, by_telegram,
-      by_email and email <> '' as by_email, email <> '' as has_email,
+      by_email and email <> '' as by_email, email <> '' as has_email, muted_topics,
       (date_part('epoch', quiet_from) / 60)::int as quiet_from,
       (date_part('epoch', quiet_to) / 60)::int as quiet_to
     from accounts.v_notice_settings where user_id = $1)"};
@@ -109,9 +109,6 @@ constexpr db::statement select_delivered{"telegram.select_delivered", R"(
 constexpr db::statement select_address{"telegram.address_for", R"(
     select email from telegram.notices n join accounts.v_notice_settings s using (user_id)
     where notice_id = $1 and (s.by_email or n.is_urgent) and email <> '')"};
-
-constexpr db::statement select_school{"telegram.name_of_school",
-    "select coalesce((select nullif(name, '') from catalog.v_school), 'Coursegate') as name"};
 
 constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"(
     update telegram.notices set state = $2, told_at = case when $2 = 'told' then now() end,
@@ -186,6 +183,7 @@ subscriber load_subscriber(db::transaction& tx, const base::uuid& user_id)
         out.by_telegram = get<bool>(r, "by_telegram");
         out.by_email = get<bool>(r, "by_email");
         out.has_email = get<bool>(r, "has_email");
+        out.muted_topics = get<std::vector<std::string>>(r, "muted_topics");
         if (const auto from = get_optional<int>(r, "quiet_from"))
             out.quiet_from = std::chrono::minutes(*from);
         if (const auto to = get_optional<int>(r, "quiet_to"))
@@ -249,6 +247,7 @@ bool save_notification(db::transaction& tx, const new_notification& n)
         email.id = n.id;
         email.kind = "notice";
         email.user_id = n.user_id;
+        email.language = n.language;
         email.subject = n.subject;
         email.text = n.text;
         email.until = n.until;
@@ -290,11 +289,6 @@ std::optional<std::string> find_recipient_email(db::transaction& tx, const base:
 {
     const auto rows = tx.exec(select_address, notification_id);
     return rows.empty() ? std::nullopt : std::optional(get<std::string>(rows[0], "email"));
-}
-
-std::string load_school_name(db::transaction& tx)
-{
-    return get<std::string>(tx.exec(select_school)[0], "name");
 }
 
 std::vector<notification_delays> record_email_outcome(

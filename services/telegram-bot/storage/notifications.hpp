@@ -11,6 +11,7 @@
 #include "coursegate/mail/queue.hpp"
 #include "coursegate/texts/localizer.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -54,6 +55,9 @@ struct subscriber
     bool has_email = false;                           // regardless of by_email
     std::optional<std::chrono::minutes> quiet_from{}; // since midnight, on the student's own clock
     std::optional<std::chrono::minutes> quiet_to{};
+    std::vector<std::string> muted_topics{};
+
+    bool has_muted(const std::string& topic) const { return std::ranges::count(muted_topics, topic) > 0; }
 };
 
 // The most urgent due subscriber, locked until the transaction ends; nullopt if none is due.
@@ -83,6 +87,7 @@ struct new_notification
     std::string bot; // the bot that sends the message 'notice/<id>'; empty: an email
     std::string subject;
     std::string text;
+    std::string language{};
     std::vector<lesson_unlock> unlocks{};
     bool is_urgent = false;                  // sent at any hour, and even to people who want no emails
     std::optional<base::time_point> until{}; // not sent after this time
@@ -109,8 +114,6 @@ delivery_results collect_delivery_results(db::transaction& tx);
 
 // The email's current address; nullopt if the account is gone or wants no more emails.
 std::optional<std::string> find_recipient_email(db::transaction& tx, const base::uuid& notification_id);
-// The sender's name in emails: the school's name, or else "Coursegate".
-std::string load_school_name(db::transaction& tx);
 // Stores an email's outcome with its notification, and publishes notice_sent if the email was sent.
 std::vector<notification_delays> record_email_outcome(
     db::transaction& tx, const base::uuid& notification_id, mail::final_status how);

@@ -160,7 +160,12 @@ std::optional<qr_image> parse_qr_image(const std::string& body)
     if (body.find("\"qr_code\":") == body.npos) // quotes inside a text are escaped
         return std::nullopt;
     const auto all = nlohmann::json::parse(body);
-    return qr_image{all.at("qr_code").get<std::string>(), all.at("text").get<std::string>()};
+    qr_image out{all.at("qr_code").get<std::string>(),
+        {{"caption", all.at("text").get<std::string>()}, {"parse_mode", "HTML"}}};
+    for (const auto* name : {"disable_notification", "reply_markup"})
+        if (all.contains(name))
+            out.parameters[name] = all.at(name).dump();
+    return out;
 }
 
 void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all)

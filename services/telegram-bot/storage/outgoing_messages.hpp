@@ -10,6 +10,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -63,7 +64,7 @@ inline const std::string messages_topic = "telegram.messages/";
 struct qr_image
 {
     std::string text;
-    std::string caption; // Telegram's HTML
+    std::map<std::string, std::string> parameters; // of sendPhoto, without the chat and the photo
 };
 // Nullopt if the stored body is that of a plain message.
 std::optional<qr_image> parse_qr_image(const std::string& body);

@@ -147,6 +147,7 @@ public:
             mail::settings settings;
             settings.url = base::secret(to.url());
             settings.from = "site@example.org";
+            settings.site_url = ctx.site;
             mail::queue emails(loop.get_executor(), pool, settings, email_queue_hooks(ctx));
             co_await emails.send_next();
             co_await emails.stop();

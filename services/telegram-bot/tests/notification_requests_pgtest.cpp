@@ -7,8 +7,8 @@
 #include "storage/send_queue.hpp"
 #include "storage/unsolicited_notification_limits.hpp"
 
+#include "coursegate/events/attachment.hpp"
 #include "coursegate/events/notice_wanted.hpp"
-#include "coursegate/events/qr_path.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;
@@ -74,7 +74,8 @@ struct request_fixture : notification_fixture
 std::string decode_email_body(const std::string& email)
 {
     std::string out;
-    const auto body = email.substr(email.find("\n\n") + 2);
+    const auto from = email.find("\n\n", email.find("text/plain")) + 2;
+    const auto body = email.substr(from, email.find("\n----", from) - from);
     for (std::size_t at = 0; at < body.size(); ++at)
         if (body[at] != '=')
             out += body[at];
@@ -153,10 +154,74 @@ TEST_CASE("a QR code is never stored in a readable form")
     auto n = d.make_event();
     n.qr_codes["Ticket"] = "/T/0123";
     CHECK_THAT(d.deliver_event(n), Catch::StartsWith("qr_codes:"));
-    n.qr_codes["Ticket"] = events::encrypt_qr_path(keys, "/T/0123");
+    n.qr_codes["Ticket"] = events::encrypt_attachment(keys, "/T/0123");
     d.request_notification(n);
     CHECK(d.count_rows("telegram.messages where secret_box is not null") == 1);
     CHECK(d.count_copies_of("/T/0123") == 0);
+}
+
+TEST_CASE("attachments are bounded, stay encrypted, and are deleted however the email ends")
+{
+    request_fixture d;
+    const base::keyring keys{base::secret(std::string(44, 'A'))};
+    d.ctx.keys = &keys;
+    d.sql("update accounts.users set telegram_id = null");
+    const auto file = events::encrypt_attachment(keys, "admit one");
+    auto n = d.make_event();
+    const std::map<std::string, std::string> invalid{{"plain.pdf", "admit one"}, {"a\r\nb.pdf", file},
+        {"large.pdf", events::encrypt_attachment(keys, std::string(1'000'001, 'x'))}};
+    for (const auto& one : invalid) {
+        n.attachments = {one};
+        CHECK_THAT(d.deliver_event(n), Catch::StartsWith("attachments:"));
+    }
+    n.attachments = {{"ticket.pdf", file}};
+    const mail_server server({{{"RCPT", "451 later"}}});
+    const auto request = [&](const std::string& fact) {
+        n.fact = fact;
+        d.request_notification(n);
+        CHECK(d.count_copies_of(file) == 1);
+        CHECK(d.count_copies_of("admit one") + d.count_copies_of("YWRtaXQgb25l") == 0);
+    };
+    request("sent at the second attempt");
+    d.send_next_email(server);
+    d.advance_time(1h);
+    d.send_next_email(server);
+    CHECK_THAT(
+        server.emails().at(0), Catch::Contains("filename=\"ticket.pdf\"") && Catch::Contains("YWRtaXQgb25l"));
+    CHECK(d.count_copies_of(file) == 0);
+
+    request("expired");
+    d.sql("update telegram.mail_queue set until = now()");
+    d.send_next_email(server);
+    CHECK(d.count_copies_of(file) == 0);
+
+    request("abandoned");
+    const auto purge = [&]() -> async::task<void> { co_await d.pool.transact(erase_abandoned_requests); };
+    d.run_on_loop(purge);
+    CHECK(d.count_copies_of(file) == 1);
+    d.sql("delete from telegram.mail_queue");
+    d.run_on_loop(purge);
+    CHECK(d.count_copies_of(file) == 0);
+}
+
+TEST_CASE("the confirmation email for a channel has the amount, and says how to join")
+{
+    request_fixture d;
+    const mail_server server;
+    d.sql("update accounts.users set telegram_id = null;"
+          "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at,"
+          " in_first_sweep, found_by) values (5, 900, now(), now(), false, gen_random_uuid());"
+          "insert into telegram.channels (bot, chat_id, kind, title, course_id, with_course)"
+          " values ('main', -1, 'channel', 'Club', 5, true)");
+    auto n = d.make_event();
+    n.order_id = base::new_uuid();
+    n.details = "Order 7. Total: $5";
+    d.request_notification(n);
+    d.send_next_email(server);
+    CHECK_THAT(decode_email_body(server.emails().at(0)),
+        Catch::Contains("\n\nOrder 7. Total: $5\n") &&
+            Catch::Contains("Your Telegram channel: “Club”.\nTo join, ") &&
+            Catch::Contains("\n\nJoin channel:\nhttps://example.org/channels\n\n-- \nCoursegate\n"));
 }
 
 TEST_CASE("a page that exists in the Mini App opens there")
@@ -179,17 +244,17 @@ TEST_CASE("without Telegram a notification is emailed in the recipient's languag
     const auto [language, text] = GENERATE(table<std::string,
         std::
             string>({{"en",
-                         "Deliveries to https://a.example.org have been failing since 3 January 2025 at 14:03, and new events are "
+                         "Deliveries to https://a.example.org have been failing since 3 January 2025 at 14:03 (Kyiv, UTC+2), and new events are "
                          "no longer queued. Once your endpoint is back, open the webhook and click “Resume”. "
                          "You can also resend failed deliveries there.\n"
                          "\n"
                          "View webhook:\n"},
         {"ru",
-            "События не доходят до https://a.example.org: впервые это случилось 3 января 2025 в 14:03. Новые события "
+            "События не доходят до https://a.example.org: впервые это случилось 3 января 2025 в 14:03 (Киев, UTC+2). Новые события "
             "для этого вебхука больше не сохраняются. Когда ваша программа снова будет отвечать, откройте вебхук и "
             "нажмите «Продолжить»; там же можно отправить ещё раз то, что не дошло.\n\nК вебхуку:\n"},
         {"uk",
-            "Події не доходять до https://a.example.org: уперше це сталося 3 січня 2025 о 14:03. Нові події для "
+            "Події не доходять до https://a.example.org: уперше це сталося 3 січня 2025 о 14:03 (Київ, UTC+2). Нові події для "
             "цього вебхука більше не зберігаються. Коли ваша програма знову відповідатиме, відкрийте вебхук і "
             "натисніть «Продовжити»; там само можна надіслати ще раз те, що не дійшло.\n\nДо вебхука:\n"}}));
     d.sql("update accounts.users set telegram_id = null, time_zone = 'Europe/Kyiv', locale = '" + language +
@@ -206,7 +271,7 @@ TEST_CASE("without Telegram a notification is emailed in the recipient's languag
     d.send_next_email(server); // there is none
     REQUIRE(server.emails().size() == 1);
     CHECK_THAT(decode_email_body(server.emails()[0]),
-        Catch::StartsWith(prevent_autolinks(text) + "https://example.org/admin/webhooks/1\n\n-- \n"));
+        Catch::Contains("\n\n" + prevent_autolinks(text) + "https://example.org/admin/webhooks/1\n\n-- \n"));
 }
 
 TEST_CASE("a count selects the plural form")
@@ -304,6 +369,38 @@ TEST_CASE("a user who disabled notifications gets only urgent ones")
     CHECK(server.emails()[0].find("/profile") == std::string::npos); // nothing there switches it off
 }
 
+TEST_CASE("a topic that is off silences both channels, and nothing silences a receipt")
+{
+    request_fixture d;
+    if (GENERATE(false, true))
+        d.sql("update accounts.users set telegram_id = null");
+    const auto count_after = [&](const std::string& topic) {
+        events::notice_wanted n(events::sender::reply(), d.anna, topic, heading, heading);
+        n.topic = topic;
+        n.urgent = topic == "events";
+        d.request_notification(n);
+        return d.count_rows("telegram.notices");
+    };
+    d.sql("update accounts.users set muted_topics = '{events}'");
+    CHECK(count_after("events") == 0);
+    CHECK(count_after("streams") == 1);
+    d.sql("update accounts.users set notice_telegram = false, notice_email = false");
+    CHECK(count_after("homework") == 1);
+    CHECK(count_after("purchases") == 2);
+}
+
+TEST_CASE("a notification gives the venue's time, and a date even for today")
+{
+    request_fixture d;
+    d.sql("update accounts.users set time_zone = 'Asia/Novosibirsk'");
+    auto n = d.make_event();
+    n.text = "The live stream starts {when}.";
+    n.times = {{"when", base::now()}};
+    n.set_event_zone("Europe/Moscow", true);
+    d.request_notification(n);
+    CHECK_THAT(d.last_message(), Catch::EndsWith("(Moscow, UTC+3).") && !Catch::Contains("today"));
+}
+
 TEST_CASE("an invalid notification becomes a dead letter that names the field")
 {
     request_fixture d;
@@ -313,6 +410,9 @@ TEST_CASE("an invalid notification becomes a dead letter that names the field")
     n = d.make_event();
     n.values.clear();
     CHECK_THAT(d.deliver_event(n), Catch::StartsWith("values.address: "));
+    n = d.make_event();
+    n.topic = "gossip";
+    CHECK_THAT(d.deliver_event(n), Catch::StartsWith("topic: "));
     n = d.make_event();
     n.button.reset();
     CHECK_THAT(d.deliver_event(n), Catch::StartsWith("button: "));
@@ -357,7 +457,7 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
 {
     request_fixture d;
     const std::string kind = GENERATE("offer", "opening", "closing");
-    const std::string obstacle = GENERATE("none", "limit", "limit of yesterday", "refusal");
+    const std::string obstacle = GENERATE("none", "limit", "limit of yesterday", "refusal", "muted");
     INFO(kind + ", " + obstacle);
     const auto bob = base::to_string(d.add_student(901));
     d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
@@ -370,6 +470,11 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
     if (obstacle == "refusal")
         d.sql("insert into accounts.refused_senders values ('" + base::to_string(d.anna) + "', 'user/" + bob +
               "')");
+
+    const std::string topic = kind == "offer" ? "news" : kind == "opening" ? "lessons" : "expiry";
+    d.sql("update accounts.users set muted_topics = " +
+          (obstacle == "muted" ? "'{" + topic + "}'"
+                               : "array_remove('{news,lessons,expiry}', '" + topic + "'::text)"));
 
     if (kind == "offer")
         for (const auto* fact : {"gift/1", "gift/2"}) { // a non-student is notified of a course once
@@ -390,7 +495,7 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
             co_await d.pool.transact(body);
         });
     }
-    const int sent = obstacle == "limit" || obstacle == "refusal" ? 0 : 1;
+    const int sent = obstacle == "limit" || obstacle == "refusal" || obstacle == "muted" ? 0 : 1;
     CHECK(d.count_messages() == sent);
     CHECK(
         d.count_rows(
@@ -490,6 +595,10 @@ TEST_CASE("the email of an invitation has the link that blocks its sender")
         d.count_rows(
             "telegram.mail_queue m join telegram.unasked_notices n on m.body like '%/block-sender?token=' || n.token || '%'") ==
         1);
+    const mail_server server;
+    d.send_next_email(server);
+    CHECK_THAT(
+        server.emails().at(0), Catch::Contains("List-Unsubscribe: <https://example.org/block-sender?token="));
 }
 
 TEST_CASE("an author's students are notified of gifts beyond the daily limit")
@@ -513,6 +622,13 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit")
         base::to_string(d.anna) + "'");
     CHECK(offer("gift/2") == 1);
     CHECK(offer("gift/3") == 2);
+
+    auto live = d.make_event("stream/1");
+    live.course_id = 5;
+    live.topic = "streams";
+    d.request_notification(live);
+    CHECK_THAT(d.last_message(), Catch::EndsWith("Notification settings: /notify"));
+    CHECK(d.count_rows("telegram.messages where body like '%block-sender%'") == 2); // only the gifts
 }
 
 TEST_CASE("a support reply goes to the chat of the question regardless of settings, and silently at night",

@@ -197,8 +197,9 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     CHECK(s.count_rows("telegram.notices") == 2);
     CHECK(s.count_rows("telegram.messages") == 1);
     CHECK(s.last_message().starts_with("⏳ <b>Your access to the videos in “C++ &amp; more” expires on "));
-    CHECK(s.query_value("select body from telegram.mail_queue").find("Видео курса «C++ & more» закроются") !=
-          std::string::npos);
+    CHECK(
+        s.query_value("select subject from telegram.mail_queue").find("Видео курса «C++ & more» закроются") !=
+        std::string::npos);
     s.simulate_send_outcome("refused");
     query();
     query();

@@ -72,7 +72,8 @@ TEST_CASE("the log keeps a notification without its values and QR codes")
 {
     auto e = lesson_passed_event(5, 1);
     e.type = "notice_wanted";
-    e.data = R"({"values":{"name":"Anna"},"qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
+    e.data = R"({"values":{"name":"Anna"},"details":"Anna","attachments":{"a.pdf":"/T/0123"},)"
+             R"("qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
     const auto kept = to_feed_record(e).event;
     CHECK(kept.find("Your ticket") != std::string::npos);
     CHECK(kept.find("Anna") == std::string::npos);

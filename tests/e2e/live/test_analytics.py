@@ -55,7 +55,8 @@ def add_concert(school, guest, viewer):
     """A show in a venue with one seat, which `guest` takes. `viewer` takes a ticket for the stream only."""
     show = add_show(school, hours=3, title="Концерт", is_live=True, places=1, state="draft")
     show = put_show(school.world, show, CONCERT_TICKET_TYPES, state="announced")
-    eventually(120, "all kinds are on sale", lambda: guest.get(show["path"]).count("/order") == 3)
+    pages = [f"{show['path']}?kind={kind['kind_id']}" for kind in show["kinds"]]
+    eventually(120, "all kinds are on sale", lambda: sum("/order" in guest.get(page) for page in pages) == 3)
     assert all(
         text in guest.get(show["path"])
         for text in ("В зале, без эфира", "Эфир, запись на 30 дней", "Зал и эфир, запись на 7 дней")
@@ -69,7 +70,8 @@ def test_ticket_admits_to_the_hall_or_to_the_stream(school):
     world = school.world
     guest, viewer, subscriber = (add_person(school) for _ in range(3))
     show = add_concert(school, guest, viewer)
-    assert f"/shop/{show['kinds'][2]['kind_id']}/waiting" in subscriber.get(show["path"])
+    both = show["kinds"][2]["kind_id"]
+    assert f"/shop/{both}/waiting" in subscriber.get(f"{show['path']}?kind={both}")
     live = f"/live/{show['show_id']}"
     assert [request_token(person, show)["verdict"] for person in (guest, viewer, subscriber)] == [
         "no_ticket",
@@ -126,7 +128,7 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
     }
     world.gateway("PUT", f"/v1/seasons/{season}", terms)
     eventually(120, "the season is on sale", lambda: f"/shop/{season}" in subscriber.get("/events"))
-    page = subscriber.send(f"/shop/{season}", f"/shop/{season}/order", way="any RUB 99000")
+    page = subscriber.send(f"/shop/{season}", f"/shop/{season}/order", way="yookassa RUB 99000")
     pay(school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
     world.gateway("PUT", f"/v1/seasons/{season}", {**terms, "is_on": False})
     assert request_token(subscriber, show)["verdict"] == "watch"
@@ -367,7 +369,7 @@ def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, peo
         door=entrance,
         code=code,
     )
-    for text in ("Ваш билет: «Концерт»", "Эфир начнётся"):
+    for text in ("Ваш билет на «Концерт»", "Эфир начнётся"):
         assert f"/live/{concert['show_id']}" in str(phone.buttons(phone.wait_for_message(text, limit=120))), text
     check_author_reports(school, show, people)
 

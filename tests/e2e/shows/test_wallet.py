@@ -11,7 +11,7 @@ import urllib.parse
 import urllib.request
 import zoneinfo
 
-from support.box_office import add_person, add_show, add_telegram, buy, move_start_to_next_hour, update_show
+from support.box_office import add_person, add_show, add_telegram, buy, in_hours, move_start_to_next_hour, update_show
 from support.traces import find_traces
 from support.world import BOT_TOKEN, eventually
 
@@ -117,6 +117,25 @@ def test_code_opens_only_a_valid_ticket_and_shows_nothing_private(school):
     assert_not_logged(world, (valid, replaced, returned))
 
 
+def test_a_traveller_reads_the_venues_time_and_their_own_for_an_online_event(school):
+    world, anna = school.world, add_person(school)
+    world.sql("update accounts.users set time_zone = 'Asia/Novosibirsk' where id = %s", anna.id)
+    day = in_hours(72)[:10]
+    hall = add_show(school, starts_at=f"{day}T16:07:00Z", ends_at=f"{day}T18:00:00Z")
+    add_show(school, starts_at=f"{day}T16:09:00Z", ends_at=f"{day}T18:00:00Z", is_online=True, place="")
+    venue = "19:07 (Москва, UTC+3)"
+    for path in ("/events", "/shop"):
+        own, anonymous = anna.get(path), fetch(world, path)[2].decode()
+        assert venue in own and "23:09 (Новосибирск, UTC+7)" in own, path
+        assert venue in anonymous and "19:09 (Москва, UTC+3)" in anonymous, path
+    buy(school, anna, hall)
+    tickets = anna.get("/tickets")
+    assert venue in tickets and "23:07" not in tickets
+    pdf = fetch(world, re.search(r"/T/\w+/ticket\.pdf", tickets)[0])[2]
+    printed = " ".join(subprocess.check_output(["pdftotext", "-raw", "-", "-"], input=pdf).decode().split())
+    assert f"{day[:4]} в {venue}" in printed and "Организатор: " in printed, printed
+
+
 def calendar_versions(school, anna, night, ticket_id):
     """The ticket's file, and the person's calendar before a move, after it and after the cancellation with its
     refund."""
@@ -205,7 +224,7 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
     ]
 
     reminder = friends_phone.wait_for_message(
-        "Незабаром початок", begins.astimezone(zoneinfo.ZoneInfo("Asia/Tokyo")).strftime("%H:%M"), limit=120
+        "Незабаром початок", begins.astimezone(zoneinfo.ZoneInfo("Europe/Moscow")).strftime("%H:%M (Москва"), limit=120
     )
     for phone, text, codes in (
         (friends_phone, reminder, [friends]),
@@ -217,11 +236,9 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
             lambda: sorted(codes_in_chat(world, phone, text["message_id"])) == sorted(codes),
             every=0.5,
         )
-    assert set(codes_in_chat(world, annas_phone)) > {
-        own,
-        companions,
-        replaced,
-        returned,
-    }, "each ticket came as an image"
+    (confirmation,) = [m for m in annas_phone.messages() if "Ваши билеты" in m.get("text", m.get("caption"))]
+    assert "Партер × 4" in confirmation["caption"] and "Итого: 2\xa0000\xa0₽" in confirmation["caption"]
+    assert [label for label, _, _ in annas_phone.buttons(confirmation)] == ["Мои билеты"]
+    assert len([c for c in codes_in_chat(world, annas_phone) if c in (own, companions, replaced, returned)]) == 1 + 2
     assert codes_in_chat(world, friends_phone) == [friends, friends]
     assert_not_logged(world, (own, companions, replaced, returned, secret))

@@ -15,6 +15,8 @@ events::notice_wanted ticket_notification(events::sender from, const ticket& t, 
 {
     events::notice_wanted n(from, recipient, std::move(fact), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
+    n.topic = events::topics::purchases;
+    n.set_event_zone(t.time_zone, t.has_door);
     n.times = {{"when", t.starts_at}};
     n.course_id = t.course_id;
     n.set_link("/tickets", say("My tickets"));
@@ -26,27 +28,44 @@ std::string transfer_deduplication_key(const ticket& t)
     return "ticket/" + base::to_string(t.ticket_id) + "/issue/" + std::to_string(t.issue + 1);
 }
 
-} // namespace
-
-events::notice_wanted tickets_issued_notification(
-    const std::vector<ticket>& made, const base::uuid& holder_id, std::string fact, bool is_gift)
+// Only the buyer learns the price.
+std::string delivery_details(const ticket_delivery& d, const show& s, const texts::localizer& tr)
 {
-    const auto& t = made.front();
-    auto n = ticket_notification(events::sender::course_if(is_gift, t.course_id), t, holder_id,
-        std::move(fact), say("Your ticket: “{title}”"),
-        t.is_cancelled
-            ? say("The event “{title}” has been cancelled. You can request a refund from your ticket page.")
-            : say("“{title}” starts {when}. Your tickets are ready."));
-    if (made.size() == 1 && t.may_watch && !t.has_door)
-        n.set_link("/live/" + base::to_string(t.show_id), say("Go to live stream"));
-    n.urgent = !is_gift; // a buyer is waiting for the ticket
-    return n;
+    const auto& t = d.tickets.front();
+    auto out = (t.has_door ? s.place : tr.text(say("Online"))) + "\n" + t.kind_title + " × " +
+               std::to_string(d.tickets.size());
+    if (d.occasion == "made" && !d.is_gift)
+        out += "\n" + tr.text(say("Order {number}. Total: {total}"),
+                          {{"number", std::to_string(d.order_number)},
+                              {"total", base::format_money(d.total, tr.language())}});
+    return out;
 }
 
-events::notice_wanted transfer_received_notification(const ticket& t, const base::uuid& user_id)
+std::string_view delivery_text(const ticket& t)
 {
-    return ticket_notification(events::sender::reply(), t, user_id, transfer_deduplication_key(t),
-        say("Your ticket: “{title}”"), say("You accepted a ticket. “{title}” starts {when}."));
+    if (t.is_cancelled)
+        return say("The event “{title}” has been cancelled. You can request a refund from your ticket page.");
+    return t.has_door ? say("The event starts {when}. Show the QR code at the entrance.")
+                      : say("The event starts {when}.");
+}
+
+} // namespace
+
+events::notice_wanted delivery_notification(
+    const ticket_delivery& d, const show& s, const texts::localizer& tr)
+{
+    const auto& t = d.tickets.front();
+    const bool is_unasked = d.is_gift && d.occasion != "transferred";
+    auto n = ticket_notification(events::sender::course_if(is_unasked, t.course_id), t, d.recipient_id,
+        d.fact, d.tickets.size() > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”"),
+        delivery_text(t));
+    n.details = delivery_details(d, s, tr);
+    if (d.tickets.size() == 1 && t.may_watch && !t.has_door)
+        n.set_link(s.live_path(), say("Go to live stream"));
+    if (d.occasion == "made")
+        n.order_id = t.order_id;
+    n.urgent = !is_unasked; // the recipient is waiting for the ticket
+    return n;
 }
 
 events::notice_wanted transfer_completed_notification(const ticket& t)
@@ -61,6 +80,7 @@ events::notice_wanted refund_requested_notification(const ticket& t, const base:
     auto n = ticket_notification(events::sender::school(), t, user_id,
         "tickets/" + base::to_string(t.order_id) + "/asked-back",
         say("An attendee requested a ticket refund"), say("“{title}”, ticket {number}"));
+    n.topic = events::topics::account;
     n.set_link("/admin/events/" + base::to_string(t.show_id) + "/requests", say("View request"));
     return n;
 }

@@ -1,7 +1,8 @@
 // Builds the notifications about tickets. The caller adds any QR codes.
 #pragma once
 
-#include "domain/tickets/ticket.hpp"
+#include "domain/shows/show.hpp"
+#include "domain/tickets/ticket_delivery.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 
@@ -10,12 +11,9 @@
 
 namespace coursegate::box_office {
 
-// Tells the holder that these tickets to one show are ready. `fact` is the deduplication key.
-events::notice_wanted tickets_issued_notification(
-    const std::vector<ticket>& made, const base::uuid& holder_id, std::string fact, bool is_gift);
-
-// Confirms a transfer to its recipient. `t` is the ticket before the transfer.
-events::notice_wanted transfer_received_notification(const ticket& t, const base::uuid& user_id);
+// Tells the recipient that the tickets are ready. For new tickets it is also the only confirmation of their order.
+events::notice_wanted delivery_notification(
+    const ticket_delivery& d, const show& s, const texts::localizer& tr);
 
 // Confirms a transfer to the previous holder. `t` is the ticket before the transfer.
 events::notice_wanted transfer_completed_notification(const ticket& t);

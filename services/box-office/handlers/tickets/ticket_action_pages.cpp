@@ -29,7 +29,7 @@ nlohmann::json ticket_summary_data(
     const auto s = find_show(tx, t.show_id).value();
     return {{"path", "/tickets/" + base::to_string(t.ticket_id)}, {"show_path", s.path()},
         {"show_title", t.show_title}, {"kind_title", t.kind_title}, {"number", std::to_string(t.number)},
-        {"when", format_start_time(s, ctx.pages.translations(), site::reader_of(who)).own},
+        {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, s.zone())},
         {"place", s.place}};
 }
 
@@ -178,7 +178,7 @@ async::task<http::response> handle_accept_transfer(
     auto change = [&](db::transaction& tx) {
         const auto offered = find_pending_transfer(tx, secret);
         is_lent = offered && is_author_issued_session(tx, who.session_id, offered->course_id);
-        is_taken = !is_lent && accept_transfer(tx, ctx.keys, by, secret, who.user_id).has_value();
+        is_taken = !is_lent && accept_transfer(tx, by, secret, who.user_id).has_value();
     };
     co_await site::catch_form_error_text(
         ctx.pages, who, ctx.db.transact(change)); // the page says why by itself

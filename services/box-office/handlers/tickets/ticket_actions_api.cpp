@@ -74,7 +74,7 @@ async::task<http::response> accept_transfer_route(
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto change = [&](db::transaction& tx) {
-        const auto accepted = accept_transfer(tx, ctx.keys, by, secret, who.user_id);
+        const auto accepted = accept_transfer(tx, by, secret, who.user_id);
         if (!accepted)
             throw site::not_found("This transfer link is no longer valid.", "secret");
         return ticket_response(*accepted);

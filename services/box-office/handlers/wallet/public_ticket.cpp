@@ -27,6 +27,7 @@ struct public_ticket_view
     show for_show;
     std::string code; // as it was signed; the URL may spell it otherwise
     std::string school;
+    std::string organizer{};
     std::optional<http::response>
         error_response{}; // set: the code admits nobody, and the other members are empty
 };
@@ -41,6 +42,12 @@ public_ticket_view rejected_code_view(
     public_ticket_view out;
     out.error_response = site::to_response(part, status);
     return out;
+}
+
+public_ticket_view load_ticket_view(const context& ctx, db::transaction& tx, const ticket& t)
+{
+    return {t, find_show(tx, t.show_id).value(), current_ticket_code(tx, ctx.keys, t), school_name(tx),
+        load_organizer(tx, t.show_id)};
 }
 
 async::task<public_ticket_view> load_ticket_by_code(
@@ -60,8 +67,7 @@ async::task<public_ticket_view> load_ticket_by_code(
             return rejected_code_view(ctx, who, 410, say("This ticket was returned"),
                 t.is_cancelled ? say("This event has been cancelled.")
                                : say("Its code is no longer valid for entry."));
-        return public_ticket_view{
-            t, find_show(tx, t.show_id).value(), current_ticket_code(tx, ctx.keys, t), school_name(tx)};
+        return load_ticket_view(ctx, tx, t);
     };
     co_return co_await ctx.db.snapshot(read);
 }
@@ -80,7 +86,7 @@ async::task<http::response> public_ticket_page(const context& ctx, http::request
             t.for_show.is_live ? describe_admission(tr, t.details.has_door, t.details.recording_days) : ""},
         {"watch_path", t.details.may_watch ? t.for_show.live_path() : ""},
         {"is_over", is_over && !t.for_show.is_cancelled()}, {"is_own", t.details.holder_id == who.user_id},
-        {"as_of", texts::localizer(ctx.pages.translations(), tr.seen_by, {}).format_time(tr.now())}});
+        {"as_of", tr.with_full_dates().format_event_time(tr.now())}});
     if (!is_over && !t.for_show.is_cancelled()) {
         data["admits"] = {{"first_code", t.code},
             {"google", site::google_calendar_url(calendar_event_of(ctx, t.for_show, tr))}};
@@ -112,11 +118,10 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, c
     page.draw_text({left, 48, width, 20}, t.school, {"DejaVu Sans 12px", soft});
     double y = 76;
     y += page.draw_text({left, y, width, 96}, t.for_show.title, {"DejaVu Sans Bold 24px", ink}) + 14;
-    y +=
-        page.draw_text({left, y, width, 40},
-            format_start_time(t.for_show, ctx.pages.translations(), {language, t.for_show.time_zone}, {}).own,
-            {"DejaVu Sans Bold 14px", ink}) +
-        6;
+    y += page.draw_text({left, y, width, 40},
+             tr.with_full_dates().format_event_time(t.for_show.starts_at, t.for_show.zone()),
+             {"DejaVu Sans Bold 14px", ink}) +
+         6;
     y += page.draw_text({left, y, width, 56}, t.details.has_door ? t.for_show.place : tr.text(say("Online")),
              {"DejaVu Sans 14px", ink}) +
          14;
@@ -124,8 +129,11 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, c
     const auto qr = images::make_qr_code(ticket_code_url(ctx.site_url, t.code));
     page.draw_bit_matrix({340, 40, side, side}, qr.is_black, qr.side);
     page.draw_text({340, 44 + side, side, 20}, number, {"DejaVu Sans Bold 14px", ink, 1, true});
+    if (!t.organizer.empty())
+        page.draw_text({left, 386, pdf::a4_short - 2 * left, 40},
+            tr.text(say("Organizer: {organizer}"), {{"organizer", t.organizer}}), {"DejaVu Sans 12px", ink});
     page.draw_line({{left, 352}, {pdf::a4_short - left, 352}}, soft, 0.5);
-    page.draw_text({left, 362, pdf::a4_short - 2 * left, 40},
+    page.draw_text({left, 362, pdf::a4_short - 2 * left, 24},
         tr.text(say("This code admits one person, once. Share it only with the attendee.")),
         {"DejaVu Sans 10px", soft});
     return page.finish();
@@ -164,6 +172,14 @@ async::task<http::response> download_ticket_ics(
 }
 
 } // namespace
+
+std::function<std::string()> ticket_pdf_renderer(
+    const context& ctx, db::transaction& tx, const ticket& t, const std::string& language)
+{
+    return [&ctx, view = load_ticket_view(ctx, tx, t), language] {
+        return render_ticket_pdf(ctx, view, language);
+    };
+}
 
 std::vector<site::inner_route> public_ticket_routes(const context& ctx)
 {

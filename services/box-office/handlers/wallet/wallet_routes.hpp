@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/shows/show.hpp"
+#include "domain/tickets/ticket.hpp"
 #include "handlers/context.hpp"
 
 #include "coursegate/site/icalendar.hpp"
@@ -9,6 +10,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -25,6 +27,13 @@ http::response redirect_to_sign_in_setup(const std::string& next);
 nlohmann::json ticket_show_data(const context& ctx, const show& s, const visitor& who);
 // The data of ticket_qr.part.html.
 nlohmann::json ticket_qr_data(const context& ctx, const std::string& code);
+
+// Loads what the ticket's PDF shows. Call the result on `ctx.pdf_threads`.
+std::function<std::string()> ticket_pdf_renderer(
+    const context& ctx, db::transaction& tx, const ticket& t, const std::string& language);
+
+// The step of the loop that empties storage/tickets/deliveries.hpp.
+async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx);
 
 // Calendars are stored on third-party servers, so the event has neither a code nor the link of an online show.
 site::calendar_event calendar_event_of(const context& ctx, const show& s, const texts::localizer& tr);

@@ -111,7 +111,7 @@ create view ticket_facts as
         u.is_unused and t.request = '' and (s.starts_at > now() or s.state = 'cancelled') as may_give_back,
         not s.is_online and k.admits_to <> 'stream' as has_door, v.recording_days, c.watched_at,
         v.recording_days is not null and t.state = 'valid' and s.state = 'announced'
-            and is_still_watchable(s, v.recording_days) as may_watch
+            and is_still_watchable(s, v.recording_days) as may_watch, s.time_zone
     from tickets t
     join shows s using (show_id)
     join kinds k using (kind_id)
@@ -182,6 +182,18 @@ begin
         returning t.ticket_id, 'returned';
 end $$;
 
+-- Tickets whose notification waits for its PDFs, which are not drawn inside a transaction.
+create table deliveries (
+    fact text primary key, -- the notification's deduplication key
+    occasion text not null check (occasion in ('made', 'restored', 'transferred')),
+    ticket_ids uuid[] not null, -- of one order
+    created_at timestamptz not null default now(),
+    queued_at timestamptz not null default now()
+);
+create index deliveries_in_order on deliveries (queued_at);
+
+create view v_self_confirmed_goods as select kind_id as item_id from kinds where show_id is not null;
+
 create view v_returned_goods as
     select order_id, kind_id as item_id, count(*)::integer as pieces,
         coalesce((array_agg(return_asked_by order by returned_at desc) filter (where return_asked_by is not null))[1],
@@ -210,7 +222,11 @@ $$;
 create view tickets_faults as
     select 'tickets_missing' as kind, course_id, null::uuid as user_id, min(since) as since, count(*) as n,
         count(distinct user_id) as people, null::text as detail, null::jsonb as reasons
-    from orders_without_tickets() group by course_id;
+    from (select course_id, since, user_id from orders_without_tickets()
+        union all select s.course_id, d.created_at, t.holder_id
+        from deliveries d join tickets t on t.ticket_id = d.ticket_ids[1] join shows s using (show_id)
+        where d.created_at < now() - interval '1 minute') waiting
+    group by course_id;
 
 create view tickets_today as
     select 'ticket_asked_back' as kind, array[course_id] as courses, asked_at as since,

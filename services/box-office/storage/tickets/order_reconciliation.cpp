@@ -1,10 +1,8 @@
 // Reconciles tickets with paid orders (see tickets.hpp). The rules are in the SQL functions unreconciled_orders() and
 // reconcile_order().
-#include "domain/tickets/ticket_notifications.hpp"
+#include "storage/tickets/deliveries.hpp"
 #include "storage/tickets/returns.hpp"
 #include "storage/tickets/ticket_rows.hpp"
-
-#include "coursegate/outbox/outbox.hpp"
 
 #include <map>
 #include <tuple>
@@ -29,18 +27,6 @@ constexpr db::statement select_unreconciled_of_all{"tickets.select_unreconciled_
 constexpr db::statement call_reconcile_order{"tickets.reconcile_order", R"(
     select distinct on (changed) changed, what from tickets.reconcile_order($1) with ordinality
     order by changed, ordinality desc)"};
-
-constexpr db::statement select_is_given{
-    "tickets.is_order_given", "select from billing.v_goods_sales where order_id = $1 and is_given"};
-
-void notify_tickets_issued(db::transaction& tx, const base::keyring& keys, const std::vector<ticket>& made,
-    const base::uuid& holder_id, std::string fact)
-{
-    const bool is_gift = !tx.exec(select_is_given, made.front().order_id).empty();
-    auto n = tickets_issued_notification(made, holder_id, std::move(fact), is_gift);
-    n.qr_codes = ticket_qr_codes(tx, keys, made);
-    outbox::add(tx, "box-office", n);
-}
 
 } // namespace
 
@@ -68,8 +54,9 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
         }
         ensure_signing_key(tx, keys);
         const auto occasion = what == "made" ? show_id : base::new_uuid();
-        notify_tickets_issued(tx, keys, changed, holder_id,
-            "tickets/" + base::to_string(order_id) + "/" + what + "/" + base::to_string(occasion));
+        queue_delivery(tx,
+            "tickets/" + base::to_string(order_id) + "/" + what + "/" + base::to_string(occasion), what,
+            changed);
     }
 }
 

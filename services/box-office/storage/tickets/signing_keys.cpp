@@ -4,7 +4,7 @@
 #include "domain/tickets/ticket_errors.hpp"
 #include "storage/tickets/ticket_rows.hpp"
 
-#include "coursegate/events/qr_path.hpp"
+#include "coursegate/events/attachment.hpp"
 #include "coursegate/site/audit.hpp"
 
 #include <nlohmann/json.hpp>
@@ -92,7 +92,7 @@ std::map<std::string, std::string> ticket_qr_codes(
             continue;
         const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.kind_title +
                              (t.holder_name.empty() ? "" : " · " + t.holder_name);
-        out[caption] = events::encrypt_qr_path(keys, "/T/" + current_ticket_code(tx, keys, t));
+        out[caption] = events::encrypt_attachment(keys, "/T/" + current_ticket_code(tx, keys, t));
     }
     return out;
 }

@@ -4,6 +4,7 @@
 #include "domain/tickets/ticket_errors.hpp"
 #include "domain/tickets/ticket_notifications.hpp"
 #include "domain/tickets/transfer_rules.hpp"
+#include "storage/tickets/deliveries.hpp"
 #include "storage/tickets/ticket_rows.hpp"
 
 #include "coursegate/outbox/outbox.hpp"
@@ -51,8 +52,8 @@ std::optional<ticket> find_pending_transfer(db::transaction& tx, std::string_vie
     return db::read_first<ticket>(tx.exec(select_offered_ticket, db::bytea_param(link_lookup_key(secret))));
 }
 
-std::optional<ticket> accept_transfer(db::transaction& tx, const base::keyring& keys, const site::actor& by,
-    std::string_view secret, const base::uuid& user_id)
+std::optional<ticket> accept_transfer(
+    db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id)
 {
     tx.exec(lock_offered_ticket, db::bytea_param(link_lookup_key(secret)));
     const auto t = find_pending_transfer(tx, secret);
@@ -62,10 +63,9 @@ std::optional<ticket> accept_transfer(db::transaction& tx, const base::keyring& 
         throw transfer_to_self_error();
     tx.exec(update_holder, t->ticket_id, user_id);
     auto accepted = find_ticket(tx, t->ticket_id);
-    auto welcome = transfer_received_notification(*t, user_id);
-    welcome.qr_codes = ticket_qr_codes(tx, keys, {accepted.value()});
-    outbox::add(tx, "box-office", welcome);
-    outbox::add(tx, "box-office", transfer_completed_notification(*t));
+    const auto completed = transfer_completed_notification(*t);
+    outbox::add(tx, "box-office", completed);
+    queue_delivery(tx, completed.fact, "transferred", {*t});
     audit_ticket(tx, by, "ticket.hand_over", *t);
     return accepted;
 }

@@ -21,8 +21,8 @@ std::optional<ticket> find_pending_transfer(db::transaction& tx, std::string_vie
 
 // Makes `user_id` the holder, increments the issue, invalidates the link and notifies both people. Takes no seat.
 // Returns nullopt as find_pending_transfer() does; throws request_error (conflict) for the holder's own link.
-std::optional<ticket> accept_transfer(db::transaction& tx, const base::keyring& keys, const site::actor& by,
-    std::string_view secret, const base::uuid& user_id);
+std::optional<ticket> accept_transfer(
+    db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id);
 
 // An empty name removes the companion's. The code stays the same. Throws request_error naming "name".
 void set_attendee_name(db::transaction& tx, const ticket& t, std::string_view name);

@@ -50,6 +50,7 @@ int enqueue_batch(
             l.id = *r.letter_id;
             l.kind = broadcast_kind;
             l.user_id = r.user_id;
+            l.language = r.locale;
             l.subject = std::move(content.subject);
             l.text = std::move(content.text);
             l.not_before = not_before;

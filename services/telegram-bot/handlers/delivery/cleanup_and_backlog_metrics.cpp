@@ -3,6 +3,7 @@
 #include "storage/bot_state.hpp"
 #include "storage/channels.hpp"
 #include "storage/membership_queue.hpp"
+#include "storage/notification_requests.hpp"
 #include "storage/progress_sync_requests.hpp"
 #include "storage/send_queue.hpp"
 #include "storage/sender_identities.hpp"
@@ -26,6 +27,7 @@ async::task<void> purge_old_data(bot_context& ctx)
         purge_unlinked_users(tx);
         purge_unused_channels(tx);
         purge_members(tx);
+        erase_abandoned_requests(tx);
     };
     co_await ctx.db.transact(people);
 }

@@ -267,7 +267,7 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
     }
     const auto qr = parse_qr_image(*body);
     auto call = qr ? telegram_.send_photo(s.bot, m.chat_id,
-                         images::encode_png(images::make_qr_code(qr->text)), qr->caption, call_timeout)
+                         images::encode_png(images::make_qr_code(qr->text)), qr->parameters, call_timeout)
                    : telegram_.call(s.bot, method, send_parameters_json(m, *body), call_timeout);
     const auto api_response = co_await std::move(call);
     --s.calls;

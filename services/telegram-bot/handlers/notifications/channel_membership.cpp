@@ -7,6 +7,7 @@
 #include "storage/outgoing_messages.hpp"
 #include "storage/unsolicited_notification_limits.hpp"
 
+#include "coursegate/mail/layout.hpp"
 #include "coursegate/slices/page_roles.hpp"
 
 #include <algorithm>
@@ -116,18 +117,36 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
     telegram_bot::enqueue_messages(tx, {m});
 }
 
-void add_join_buttons(
-    db::transaction& tx, const texts::localizer& tr, const events::notice_wanted& n, message& to)
+void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const base::uuid& user_id,
+    std::optional<std::int64_t> course_id, message& to)
 {
     int added = 0;
-    for (const auto& c : list_own_channels(tx, n.user_id))
-        if (c.link && c.status == "outside" && n.course_id.value_or(c.course_id) == c.course_id &&
+    for (const auto& c : list_own_channels(tx, user_id))
+        if (c.link && c.status == "outside" && course_id.value_or(c.course_id) == c.course_id &&
             added++ < max_join_buttons)
         {
             const auto label =
                 tr.text(texts::say("Join “{channel}”"), {{"channel", truncate_text(c.title, 40)}});
             to.rows.insert(to.rows.begin(), std::vector<button>{url_button(label, *c.link)});
         }
+}
+
+void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
+    const events::notice_wanted& n, bool is_main_action, std::string& email)
+{
+    std::string text;
+    for (const auto& c : list_own_channels(tx, n.user_id))
+        if (c.status == "outside" && n.course_id.value_or(c.course_id) == c.course_id)
+            text += tr.text(texts::say("Your Telegram channel: “{channel}”."),
+                        {{"channel", prevent_autolinks(c.title)}}) +
+                    "\n";
+    if (text.empty())
+        return;
+    text += tr.text(
+        texts::say("To join, open the link below and continue to Telegram. Our bot will let you in."));
+    text += (is_main_action ? "\n" : "") +
+            mail::link_paragraph(tr.text(texts::say("Join channel")), ctx.site + "/channels");
+    email.insert(std::min(email.rfind(mail::footer_separator), email.size()), "\n" + text);
 }
 
 } // namespace coursegate::telegram_bot

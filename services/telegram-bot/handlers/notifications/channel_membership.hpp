@@ -16,8 +16,13 @@ inline constexpr std::string_view removal_key_prefix = "channel/";
 // Says why a request waits ("tell_wait"), or why the person was removed ("tell_loss"), and how to get access.
 void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& s);
 
-// Adds a button for each channel that the recipient has access to but has not joined.
-void add_join_buttons(
-    db::transaction& tx, const texts::localizer& tr, const events::notice_wanted& n, message& to);
+// Adds a button for each channel that the recipient has access to but has not joined; with `course_id`, only
+// for the channels of that course.
+void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const base::uuid& user_id,
+    std::optional<std::int64_t> course_id, message& to);
+
+// The same for the text of an email, whose reader may not have linked Telegram yet.
+void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
+    const events::notice_wanted& n, bool is_main_action, std::string& email);
 
 } // namespace coursegate::telegram_bot

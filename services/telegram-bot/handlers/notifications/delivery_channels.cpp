@@ -42,6 +42,7 @@ void enqueue_notification(db::transaction& tx, const subscriber& who, new_notifi
 {
     n.user_id = who.user_id;
     if (n.bot.empty()) {
+        n.language = who.locale.language;
         n.subject = std::move(by_mail.subject);
         n.text = std::move(by_mail.text);
     }

@@ -1,9 +1,12 @@
 #include "handlers/notifications/email_hooks.hpp"
 
 #include "handlers/conversation/site_links.hpp"
+#include "handlers/notifications/attachments.hpp"
 #include "handlers/notifications/metrics.hpp"
 #include "storage/broadcast_recipients.hpp"
+#include "storage/notification_requests.hpp"
 #include "storage/notifications.hpp"
+#include "storage/unsolicited_notification_limits.hpp"
 
 namespace coursegate::telegram_bot {
 
@@ -13,8 +16,11 @@ mail::queue_hooks email_queue_hooks(const bot_context& ctx)
     out.render = [&ctx](
                      db::transaction& tx, const mail::queued_email& l) -> std::optional<mail::email_message> {
         auto email = mail::to_email_message(l);
-        if (l.kind != broadcast_kind)
+        if (l.kind != broadcast_kind) {
             email.to = find_recipient_email(tx, l.id).value_or("");
+            if (const auto token = find_block_token(tx, l.id); token && !ctx.site.empty())
+                email.unsubscribe_url = block_sender_url(ctx, *token);
+        }
         else if (const auto headers = load_email_headers(tx, l.user_id.value(), l.id)) {
             email.to = headers->email;
             email.reply_to = headers->reply_to;
@@ -22,7 +28,8 @@ mail::queue_hooks email_queue_hooks(const bot_context& ctx)
         }
         if (email.to.empty())
             return std::nullopt;
-        email.from_name = load_school_name(tx);
+        if (const auto request = find_request_of(tx, l.id))
+            attach_to_email(ctx, *request, email);
         return email;
     };
     out.on_finished = [](db::transaction& tx, const mail::queued_email& l, mail::final_status how) {

@@ -1,16 +1,18 @@
 #include "handlers/notifications/notification_requests.hpp"
 
 #include "domain/callback_data.hpp"
+#include "domain/notification_opt_out.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/support_messages.hpp"
+#include "handlers/notifications/attachments.hpp"
 #include "handlers/notifications/channel_membership.hpp"
 #include "handlers/notifications/delivery_channels.hpp"
 #include "storage/faq_and_support_messages.hpp"
 #include "storage/notification_requests.hpp"
 #include "storage/unsolicited_notification_limits.hpp"
 
-#include "coursegate/events/qr_path.hpp"
+#include "coursegate/slices/notification_topics.hpp"
 
 #include <algorithm>
 
@@ -39,15 +41,15 @@ std::string validation_error_of(const bot_context& ctx, const events::notice_wan
 {
     if (const auto n = e.values.find("n"); n != e.values.end() && !is_whole_number(n->second))
         return "values.n: must be an integer";
+    if (const auto topic = e.effective_topic();
+        topic != events::topics::purchases && topic != events::topics::account &&
+        std::ranges::count(slices::notification_topics(), topic, &slices::notification_topic::name) == 0)
+        return "topic: no enabled service declares " + topic;
     if (e.link.has_value() != e.button.has_value())
         return e.link ? "button: is required when link is set" : "link: is required when button is set";
-    if (e.qr_codes.size() > 10)
-        return "qr_codes: must have at most 10 items";
-    for (const auto& [caption, encrypted] : e.qr_codes)
-        if (const auto path = events::decrypt_qr_path(*ctx.keys, encrypted);
-            !path || !path->starts_with('/') || path->size() > 500)
-            return "qr_codes: each item must be an encrypted path of at most 500 bytes";
-    auto error = validation_error_of(ctx.texts, e, "heading", e.heading);
+    auto error = attachments_error(ctx, e);
+    if (error.empty())
+        error = validation_error_of(ctx.texts, e, "heading", e.heading);
     if (error.empty())
         error = validation_error_of(ctx.texts, e, "text", e.text);
     if (error.empty() && e.button)
@@ -55,9 +57,15 @@ std::string validation_error_of(const bot_context& ctx, const events::notice_wan
     return error;
 }
 
+// A receipt waits for the end of quiet hours, but cannot be turned off.
+bool overrides_channel_settings(const events::notice_wanted& e)
+{
+    return e.urgent || (e.effective_topic() == events::topics::purchases && e.is_requested.value_or(false));
+}
+
 // A support reply goes to the chat in which the question was asked. Otherwise Telegram comes first, as for all
-// notifications. If no enabled channel reaches the person, an urgent notification also uses the channels that they
-// have switched off.
+// notifications. If no enabled channel reaches the person, an urgent notification or a receipt also uses the channels
+// that they have switched off.
 std::optional<std::string> choose_channel(
     db::transaction& tx, const bot_context& ctx, subscriber who, bool has_mail, const notification_request& n)
 {
@@ -66,20 +74,22 @@ std::optional<std::string> choose_channel(
         std::ranges::count(ctx.bots, m->bot, &bot::name) > 0)
         return m->bot;
     auto found = channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.tried_telegram);
-    if (found || !n.event.urgent)
+    if (found || !overrides_channel_settings(n.event))
         return found;
     who.by_telegram = true;
     who.by_email = who.has_email;
     return channel_selector(tx, ctx, who, has_mail).channel_for(n.event.course_id, n.tried_telegram);
 }
 
-// The order's id, if the fact is billing's "order/<id>/paid"; else empty.
-std::string parse_paid_order_id(std::string_view fact)
+// A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).
+void add_order_actions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
+    const events::notice_wanted& n, message& by_telegram, email_text& by_mail)
 {
-    constexpr std::string_view before = "order/", after = "/paid";
-    if (!fact.starts_with(before) || !fact.substr(before.size()).ends_with(after))
-        return {};
-    return std::string(fact.substr(before.size(), fact.size() - before.size() - after.size()));
+    const auto play = first_play_button(tx, ctx, tr, n.user_id, base::to_string(*n.order_id));
+    add_join_buttons(tx, tr, n.user_id, n.course_id, by_telegram);
+    add_join_instructions(tx, ctx, tr, n, !play && n.attachments.empty(), by_mail.text);
+    if (play)
+        by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
 }
 
 // Puts the text of a support question or reply below the notification's heading, with a button to write back in the
@@ -121,25 +131,22 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     }
     for (const auto add_buttons : ctx.hooks.on_notification)
         add_buttons(tr, n.event.fact, by_telegram);
-    if (admitted.token)
+    const auto offered =
+        choose_opt_out(n.event.effective_topic(), admitted.token.has_value(), admitted.is_student);
+    if (offered == opt_out::settings) // an email has the link in its footer
+        by_telegram.html += "\n\n" + translate_html(tr, texts::say("Notification settings: /notify"));
+    else if (offered == opt_out::block_sender)
         add_block_sender_link(ctx, tr, *admitted.token, by_telegram, by_mail);
     new_notification notification;
     notification.id = base::new_uuid();
     notification.bot = bot;
-    notification.is_urgent = n.event.urgent;
+    notification.is_urgent = overrides_channel_settings(n.event);
     notification.until = n.event.until;
-    // A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).
-    if (const auto order_id = parse_paid_order_id(n.event.fact); !order_id.empty() && !bot.empty()) {
-        add_join_buttons(tx, tr, n.event, by_telegram);
-        if (const auto play = first_play_button(tx, ctx, tr, who.user_id, order_id))
-            by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
-    }
+    if (n.event.order_id)
+        add_order_actions(tx, ctx, tr, n.event, by_telegram, by_mail);
     if (n.event.fact.starts_with(removal_key_prefix)) // access often ends at midnight
         by_telegram.is_silent = is_quiet;
-    std::vector<message> qr_images;
-    for (const auto& [caption, encrypted] : n.event.qr_codes)
-        if (const auto path = events::decrypt_qr_path(*ctx.keys, encrypted))
-            qr_images.push_back({escape_html(truncate_text(caption, 300)), {}, true, ctx.site + *path});
+    auto qr_images = attach_to_message(ctx, tr, n.event, by_telegram);
     enqueue_notification(
         tx, who, notification, std::move(by_telegram), std::move(by_mail), std::move(qr_images), ctx.keys);
     link_request_to_notification(tx, n.event, notification.id);
@@ -167,6 +174,8 @@ bool send_requested_notifications(
             n.event.urgent = false;
         if (!who.has_account)
             drop_notification_request(tx, n.event, "account not found");
+        else if (who.has_muted(n.event.effective_topic()))
+            drop_notification_request(tx, n.event, "topic is turned off");
         else if (n.event.until && *n.event.until <= who.now)
             drop_notification_request(tx, n.event, "notification expired");
         else if (is_quiet && !n.event.urgent)

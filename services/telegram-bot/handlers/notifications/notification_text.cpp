@@ -3,6 +3,8 @@
 #include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/site_links.hpp"
 
+#include "coursegate/mail/layout.hpp"
+
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
@@ -72,8 +74,8 @@ std::string email_footer(const bot_context& ctx, const texts::localizer& tr)
 {
     if (ctx.site.empty())
         return {};
-    return "\n-- \n" + tr.text(say("You can turn off these emails or set quiet hours in your profile:")) +
-           "\n" + ctx.site + "/profile\n";
+    return mail::footer_separator + tr.text(say("Notification settings")) + ":\n" + ctx.site +
+           "/profile#notices\n";
 }
 
 std::string expiry_headline(const texts::localizer& tr, const expiring_course& what)
@@ -89,13 +91,21 @@ std::string translate_with_values(
     for (const auto& [placeholder, value] : what.values)
         if (placeholder != "n")
             values.emplace_back(placeholder, sanitize_title(value, 200));
+    const auto dated = tr.with_full_dates();
+    const texts::event_zone where{what.time_zone.value_or("UTC"), what.is_in_person.value_or(false)};
     for (const auto& [placeholder, time] : what.times)
-        values.emplace_back(
-            placeholder, placeholder == "ends" ? tr.format_expiry(time) : tr.format_time(time));
+        values.emplace_back(placeholder,
+            placeholder == "ends" ? dated.format_expiry(time, where) : dated.format_event_time(time, where));
     const auto placeholders = texts::placeholders_in(msgid);
     if (std::find(placeholders.begin(), placeholders.end(), "n") == placeholders.end())
         return tr.text(msgid, values);
     return tr.plural(msgid, msgid, std::stoll(what.values.at("n")), values);
+}
+
+std::string notification_body(const texts::localizer& tr, const events::notice_wanted& what)
+{
+    return translate_with_values(tr, what.text, what) +
+           (what.details ? "\n\n" + prevent_autolinks(truncate_text(*what.details, 1000)) : "");
 }
 
 constexpr std::string_view completion_key_prefix = "finished/";
@@ -134,22 +144,18 @@ email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, cons
     email_text out;
     const auto lines = unlock_headlines(tr, what);
     out.subject = lines.front();
-    for (const auto& line : lines)
-        out.text += line + ".\n";
-    out.text += "\n";
-    for (std::size_t i = 0; i < std::min(what.videos.size(), max_titles); ++i) {
-        const auto& v = what.videos[i];
-        if (what.videos.size() > 1)
-            out.text += sanitize_title(v.title, 100) + (ctx.site.empty() ? "\n" : ":\n");
-        if (!ctx.site.empty())
-            out.text += ctx.site + v.path + "\n";
-    }
+    for (std::size_t i = 1; i < lines.size(); ++i)
+        out.text += lines[i] + ".\n";
+    if (what.videos.size() > 1)
+        for (std::size_t i = 0; i < std::min(what.videos.size(), max_titles); ++i)
+            out.text += mail::link_paragraph(
+                sanitize_title(what.videos[i].title, 100), ctx.site + what.videos[i].path);
     if (what.videos.size() > max_titles)
         out.text += more_lessons_text(tr, what.videos.size() - max_titles) + "\n";
-    if (!ctx.site.empty() && (what.videos.size() > max_titles || !what.courses.empty()))
-        out.text += tr.text(say("All my videos")) + ":\n" + ctx.site + "/dashboard\n";
     if (const auto fast = format_unlock_latency(tr, what.videos); !fast.empty())
         out.text += "\n" + fast + "\n";
+    out.text += mail::link_paragraph(
+        tr.text(say("Watch")), ctx.site + (what.videos.empty() ? "/dashboard" : what.videos.front().path));
     out.text += email_footer(ctx, tr);
     return out;
 }
@@ -167,7 +173,7 @@ email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, cons
 {
     email_text out;
     out.subject = expiry_headline(tr, what);
-    out.text = out.subject + ".\n" + tr.text(watch_until_then) + "\n";
+    out.text = tr.text(watch_until_then) + "\n";
     if (!ctx.site.empty())
         out.text += "\n" + tr.text(say("All my videos")) + ":\n" + ctx.site + "/dashboard\n";
     out.text += email_footer(ctx, tr);
@@ -180,6 +186,7 @@ events::notice_wanted completion_notification(
     events::notice_wanted out(events::sender::reply(), user_id,
         std::string(completion_key_prefix) + std::to_string(course_id), say("You have completed “{course}”!"),
         say("You solved every task. Congratulations!"), {{"course", title}});
+    out.topic = events::topics::lessons;
     out.course_id = course_id;
     out.set_link("/finished/" + std::to_string(course_id), say("View my results"));
     return out;
@@ -192,7 +199,7 @@ message notification_as_message(
     const bool is_finish = what.fact.starts_with(completion_key_prefix);
     out.html = (is_finish ? "🎉 <b>" : "🔔 <b>") +
                escape_keeping_links(translate_with_values(tr, what.heading, what)) + "</b>\n\n" +
-               escape_keeping_links(translate_with_values(tr, what.text, what));
+               escape_keeping_links(notification_body(tr, what));
     if (what.link && !ctx.site.empty()) {
         const auto label = translate_with_values(tr, *what.button, what);
         out.rows.push_back(
@@ -206,10 +213,10 @@ email_text notification_as_email(
 {
     email_text out;
     out.subject = translate_with_values(tr, what.heading, what);
-    out.text = translate_with_values(tr, what.text, what) + "\n";
+    out.text = notification_body(tr, what) + "\n";
     if (what.link && !ctx.site.empty())
         out.text +=
-            "\n" + translate_with_values(tr, *what.button, what) + ":\n" + ctx.site + *what.link + "\n";
+            mail::link_paragraph(translate_with_values(tr, *what.button, what), ctx.site + *what.link);
     if (!what.urgent) // an urgent email is sent regardless of settings
         out.text += email_footer(ctx, tr);
     return out;
@@ -223,7 +230,7 @@ void add_block_sender_link(const bot_context& ctx, const texts::localizer& tr, c
     const auto label = tr.text(say("Block this sender"));
     const auto url = block_sender_url(ctx, token);
     by_telegram.rows.push_back({{label, button::kind::link, url}});
-    by_mail.text += "\n" + label + ":\n" + url + "\n";
+    by_mail.text += mail::link_paragraph(label, url);
 }
 
 } // namespace coursegate::telegram_bot

@@ -33,7 +33,7 @@ private:
     async::batcher<feed_record> records_;
 };
 
-// The JSON of an event without a notification's `values` and `qr_codes`. They may name people other than the recipient,
+// The JSON of an event without a notification's values, details and files. They may name people other than the recipient,
 // whose erasure would not find them.
 std::string without_notification_content(std::string event);
 

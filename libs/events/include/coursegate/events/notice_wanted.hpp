@@ -16,6 +16,17 @@
 
 namespace coursegate::events {
 
+// The core's notification topics. A slice declares those that people can turn off in `notification_topics` of its
+// slice.json.
+namespace topics {
+inline constexpr const char* purchases =
+    "purchases"; // receipts, tickets, refunds; sent even if every channel is off
+inline constexpr const char* account = "account"; // security, replies, changes to a booking, staff work
+inline constexpr const char* lessons = "lessons";
+inline constexpr const char* expiry = "expiry";
+inline constexpr const char* news = "news"; // announcements, invitations and gifts
+} // namespace topics
+
 // Who is accountable for a notification. By default, one that names a course counts towards its authors' daily
 // limit, is never urgent, and can be blocked. Only replies, and notifications to the course's staff, are exempt.
 struct sender
@@ -58,22 +69,29 @@ struct notice_wanted
     std::string text;     // what it means, and what to do; both are translatable texts
     std::map<std::string, std::string> values{}; // for the {placeholders} of `heading` and `text`
     // The time called "ends" is an end: at the reader's midnight it is shown as the last day before it.
-    std::map<std::string, base::time_point>
-        times{};                         // likewise; shown as "today at 14:03", "5 January at 14:03"
-    std::optional<std::string> link{};   // a page of the site: "/admin/webhooks"
-    std::optional<std::string> button{}; // the link's label: a translatable text
+    std::map<std::string, base::time_point> times{}; // likewise; shown with the date and the zone
+    std::optional<std::string> link{};               // a page of the site: "/admin/webhooks"
+    std::optional<std::string> button{};             // the link's label: a translatable text
     std::optional<std::int64_t>
         course_id{};     // Stepik's id of the course whose bot sends it; left out: any bot
-    bool urgent = false; // sent at any hour, even to people who turned notifications off
+    bool urgent = false; // sent at any hour, even to people who turned every channel off
     std::optional<base::time_point> until{}; // the expiry: after this time the notification is not sent
     // Stepik's id of the course that sends an invitation or a gift. See `sender`.
     std::optional<std::int64_t> sender_course_id{};
     std::optional<bool> is_requested{}; // left out: false
-    // Caption → a page of the site, from encrypt_qr_path(). Telegram gets each as a QR image below the notification; an
-    // email has none.
+    // Caption → a page of the site, from encrypt_attachment(). Each is shown as a QR code.
     std::map<std::string, std::string> qr_codes{};
+    // File name → its content, from encrypt_attachment(). Only an email has them.
+    std::map<std::string, std::string> attachments{};
+    std::optional<std::string> details{}; // paragraphs below the text, already in the recipient's language
+    // The order that this confirms. It is one message, which also leads to the order's videos and channels.
+    std::optional<base::uuid> order_id{};
     // Another person whom the notification names or quotes. Erasing that account cancels it, if it is still unsent.
     std::optional<base::uuid> about_user_id{};
+    std::optional<std::string> topic{}; // see effective_topic()
+    // Where `times` are those of an event: its texts::event_zone.
+    std::optional<std::string> time_zone{};
+    std::optional<bool> is_in_person{};
 
     notice_wanted() = default; // for decoding
     notice_wanted(sender from, const base::uuid& recipient, std::string about, std::string_view in_short,
@@ -86,6 +104,19 @@ struct notice_wanted
     {
         link = std::move(path);
         button = label;
+    }
+
+    void set_event_zone(std::string zone, bool in_person)
+    {
+        time_zone = std::move(zone);
+        is_in_person = in_person;
+    }
+    // A gift is no purchase of its recipient, so it is news.
+    std::string effective_topic() const
+    {
+        if (sender_course_id && (!topic || topic == topics::purchases))
+            return topics::news;
+        return topic.value_or(topics::account);
     }
 
     // "user/<id>"
@@ -106,7 +137,13 @@ struct notice_wanted
         m.id("sender_course_id", sender_course_id);
         m.flag("is_requested", is_requested);
         m.texts("qr_codes", qr_codes);
+        m.texts("attachments", attachments);
+        m.text("details", details);
+        m.uuid("order_id", order_id);
         m.uuid("about_user_id", about_user_id);
+        m.text("topic", topic);
+        m.text("time_zone", time_zone);
+        m.flag("is_in_person", is_in_person);
     }
 };
 

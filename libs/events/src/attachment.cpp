@@ -1,0 +1,26 @@
+#include "coursegate/events/attachment.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+namespace coursegate::events {
+namespace {
+
+constexpr base::encryption_context attachment_context{"notice_wanted", "attachments", "content"};
+
+} // namespace
+
+std::string encrypt_attachment(const base::keyring& keys, const std::string& content)
+{
+    return base::to_base64(keys.encrypt(attachment_context, base::secret(content)));
+}
+
+std::optional<std::string> decrypt_attachment(const base::keyring& keys, const std::string& encrypted)
+{
+    const auto box = base::from_base64(encrypted);
+    if (!box.has_value())
+        return std::nullopt;
+    const auto content = keys.decrypt(attachment_context, *box);
+    return content.has_value() ? std::optional(content->expose()) : std::nullopt;
+}
+
+} // namespace coursegate::events

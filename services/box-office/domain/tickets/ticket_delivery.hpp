@@ -1,0 +1,33 @@
+// Tickets to one show on their way to one person.
+#pragma once
+
+#include "domain/tickets/ticket.hpp"
+
+#include "coursegate/base/money.hpp"
+#include "coursegate/texts/localizer.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+struct ticket_delivery
+{
+    std::string fact;     // the notification's deduplication key
+    std::string occasion; // made, restored, transferred
+    base::uuid recipient_id{};
+    texts::user_locale locale{};
+    bool has_email = false;
+    std::vector<ticket> tickets{}; // at least one
+    std::int64_t order_number = 0;
+    base::money total{};
+    bool is_gift = false;
+
+    // A ticket may have been transferred or returned since it was queued.
+    bool admits_recipient(const ticket& t) const
+    {
+        return t.holder_id == recipient_id && t.state == "valid" && !t.is_cancelled;
+    }
+};
+
+} // namespace coursegate::box_office

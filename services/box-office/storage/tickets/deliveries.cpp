@@ -1,0 +1,81 @@
+#include "storage/tickets/deliveries.hpp"
+
+#include "storage/tickets/ticket_rows.hpp"
+
+#include "coursegate/outbox/outbox.hpp"
+
+namespace coursegate::box_office {
+
+BOOST_DESCRIBE_STRUCT(ticket_delivery, (), (fact, occasion, recipient_id, has_email))
+
+namespace {
+
+constexpr db::statement insert_delivery{"tickets.insert_delivery",
+    "insert into tickets.deliveries (fact, occasion, ticket_ids) values ($1, $2, $3) on conflict do nothing"};
+
+constexpr db::statement requeue_first_delivery{"tickets.requeue_first_delivery", R"(
+    update tickets.deliveries set queued_at = now()
+    where fact = (select fact from tickets.deliveries order by queued_at limit 1 for update skip locked) returning fact)"};
+
+// The tickets may not yet have followed a merge of accounts.
+constexpr db::statement select_delivery{"tickets.select_delivery", R"(
+    select d.fact, d.occasion, s.user_id as recipient_id, s.locale, s.time_zone, s.email <> '' as has_email,
+      array(select ticket_id from tickets.tickets where ticket_id = any (d.ticket_ids) order by nth) as ticket_ids, r.owner_id
+    from tickets.deliveries d join tickets.tickets t on t.ticket_id = d.ticket_ids[1]
+    cross join lateral (select case d.occasion when 'made' then t.buyer_id else t.holder_id end as owner_id) r
+    left join accounts.v_joined_accounts j on j.user_id = r.owner_id
+    join accounts.v_notice_settings s on s.user_id = coalesce(j.joined_to, r.owner_id)
+    where d.fact = $1)"};
+
+constexpr db::statement select_delivered_order{"tickets.select_delivered_order",
+    "select number, total, currency, is_given from billing.v_goods_sales where order_id = $1"};
+
+constexpr db::statement delete_delivery{
+    "tickets.delete_delivery", "delete from tickets.deliveries where fact = $1"};
+
+} // namespace
+
+void queue_delivery(db::transaction& tx, const std::string& fact, const std::string& occasion,
+    const std::vector<ticket>& tickets)
+{
+    std::vector<base::uuid> ids;
+    for (const auto& t : tickets)
+        ids.push_back(t.ticket_id);
+    tx.exec(insert_delivery, fact, occasion, ids);
+    tx.wake_after_commit(deliveries_topic);
+}
+
+std::optional<std::string> take_next_delivery(db::transaction& tx)
+{
+    return db::get_first<std::string>(tx.exec(requeue_first_delivery), "fact");
+}
+
+std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::string& fact)
+{
+    const auto rows = tx.exec(select_delivery, fact);
+    if (rows.empty())
+        return std::nullopt;
+    auto out = db::read<ticket_delivery>(rows[0]);
+    out.locale = {db::get<std::string>(rows[0], "locale"), db::get<std::string>(rows[0], "time_zone")};
+    for (const auto& id : db::get<std::vector<std::string>>(rows[0], "ticket_ids")) {
+        auto& t = out.tickets.emplace_back(find_ticket(tx, base::parse_uuid(id).value()).value());
+        if (t.holder_id == db::get<base::uuid>(rows[0], "owner_id"))
+            t.holder_id = out.recipient_id;
+    }
+    for (const auto& order : tx.exec(select_delivered_order, out.tickets.front().order_id)) {
+        out.order_number = db::get<std::int64_t>(order, "number");
+        out.total = {db::get<std::int64_t>(order, "total"),
+            base::parse_currency(db::get<std::string>(order, "currency")).value()};
+        out.is_gift = db::get<bool>(order, "is_given");
+    }
+    return out;
+}
+
+void finish_delivery(
+    db::transaction& tx, const std::string& fact, const std::optional<events::notice_wanted>& notification)
+{
+    if (tx.exec(delete_delivery, fact).affected_rows() > 0 && notification)
+        outbox::add(tx, "box-office", *notification);
+}
+
+} // namespace coursegate::box_office

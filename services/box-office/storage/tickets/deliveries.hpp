@@ -1,0 +1,33 @@
+// tickets.deliveries: tickets whose recipient has not been notified yet.
+//
+// A row is written in the transaction that issues or transfers the tickets, and deleted in the one that publishes the
+// notification. A crash between them only repeats the drawing of the PDFs.
+#pragma once
+
+#include "domain/tickets/ticket_delivery.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+inline constexpr const char* deliveries_topic = "tickets.deliveries"; // for pool::on_commit
+
+void queue_delivery(db::transaction& tx, const std::string& fact, const std::string& occasion,
+    const std::vector<ticket>& tickets);
+
+// Returns the fact of the first delivery, and moves it to the end, so that one that fails blocks no other.
+std::optional<std::string> take_next_delivery(db::transaction& tx);
+
+// Nullopt if it is done, or its recipient has been erased.
+std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::string& fact);
+
+// Publishes the notification, if any, unless another instance has finished the delivery first.
+void finish_delivery(
+    db::transaction& tx, const std::string& fact, const std::optional<events::notice_wanted>& notification);
+
+} // namespace coursegate::box_office
