@@ -619,6 +619,7 @@ paths:
                 is_live: {type: boolean, default: false, description: 'Streamed here, which needs the module stage. An event that is not online then has a venue and a stream. Stays on once tickets with the stream are sold.'}
                 recording_days: {type: integer, minimum: 0, maximum: 3650, default: 7, description: 'From the end of the stream; 0: no recording. Not fewer than sold tickets have.'}
                 place: {type: string, maxLength: 200, description: Required unless the event is online.}
+                host: {type: string, maxLength: 100, description: Who presents the event.}
                 join_url: {type: string, maxLength: 500, description: Visible only to attendees. Not used for live streams.}
                 places: {type: integer, nullable: true, minimum: 1, maximum: 1000000, description: 'Capacity, excluding stream-only tickets. At least the number of seats sold or reserved.'}
                 audience: {type: string, enum: [tickets, course], default: tickets, description: An event for the course's students has no ticket types.}
@@ -938,6 +939,7 @@ components:
         is_live: {type: boolean}
         recording_days: {type: integer}
         place: {type: string}
+        host: {type: string, maxLength: 100, description: Who presents the event.}
         join_url: {type: string, description: Empty unless the caller is an attendee or may edit the event.}
         places: {type: integer, nullable: true}
         audience: {type: string, enum: [tickets, course]}

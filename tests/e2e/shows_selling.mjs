@@ -13,6 +13,7 @@ async function announce(page, poster) {
   await page.getByLabel('Название', { exact: true }).fill('Вечер живого кода');
   await page.getByLabel('Начало').fill(`${year}-06-05T19:00`);
   await page.getByLabel('Часовой пояс').selectOption('Europe/Moscow');
+  await page.getByLabel('Кто ведёт').fill('Вера Смирнова');
   await page.getByLabel('Всего мест').fill('40');
   await page.getByLabel('Адрес', { exact: true }).fill('Москва, Тверская, 7');
   await page.getByLabel('Цена').first().fill('1 500 ₽');
@@ -44,16 +45,22 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, checkPage }) => {
   await page.goto(`${site}${path}?from=poster`);
   await reloadUntil(page, page.getByText('Осталось 3 места'));
   assert.equal(await page.locator('time').innerText(), `5 июня ${year} в 19:00 (Москва, UTC+3)`);
-  await page.getByText(/По вашему времени: 5 июня.*23:00/).waitFor();
+  await page.getByText('Ведёт Вера Смирнова').waitFor();
+  const linkParameter = async (name, key) => new URL(await page.getByRole('link', { name }).getAttribute('href')).searchParams.get(key);
+  assert.equal(await linkParameter('На карте', 'query'), 'Москва, Тверская, 7');
+  assert.equal(await linkParameter('Поделиться', 'url'), site + path);
   assert.equal(await page.locator('.prose strong').innerText(), 'бота');
   assert.equal(await page.locator('.prose b').count(), 0);
   assert.equal((await page.request.get(await page.locator('[property="og:image"]').getAttribute('content'))).headers()['content-type'], 'image/jpeg');
-  await page.getByLabel('Студенческий').check();
+  const poster = await page.locator('.event-poster').getAttribute('src');
+  assert.ok((await (await page.request.get(`${site}/shop`)).text()).includes(`src="${poster}"`), 'the shop lacks the poster');
+  await page.getByRole('link', { name: 'Студенческий' }).click();
+  await page.getByRole('link', { name: /^Купить за 300/ }).waitFor();
   assert.equal(await page.locator('main .main:visible').count(), 1);
   await checkPage(page, 'page');
-  await page.locator('select:visible').selectOption({ index: 1 });
-  await page.getByRole('button', { name: 'Купить' }).click();
-  await page.waitForURL(/\/login\?/);
+  await page.getByRole('link', { name: '2', exact: true }).click();
+  await page.getByRole('link', { name: /^Купить за 600/ }).click();
+  await page.getByText(/«Вечер живого кода: Студенческий» за 600/).waitFor();
   await page.context().addCookies(session); // as any sign-in method ends
   await page.goto(site + new URL(page.url()).searchParams.get('next'), { waitUntil: 'commit' });
   await page.waitForURL((url) => url.origin !== site, { timeout: 120_000 }); // the provider's page, without another tap
@@ -61,6 +68,6 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, checkPage }) => {
   const app = await inMiniApp(bot, telegram);
   await app.locator('a[href$="/events"]').first().click();
   await app.locator(`a[href$="${path}"]`).click();
-  await app.getByRole('link', { name: 'Открыть сайт' }).first().waitFor(); // Telegram allows no roubles; a stylesheet hides the other ticket type's
+  await app.getByRole('link', { name: 'Открыть сайт' }).first().waitFor(); // Telegram allows no roubles
   await checkPage(app, 'app');
 });

@@ -2,6 +2,8 @@
 // knows only the one zone of the process, and libstdc++ 12 has no std::chrono::time_zone.
 #include "coursegate/texts/localizer.hpp"
 
+#include "coursegate/texts/time_zone_names.hpp"
+
 #include <cctz/civil_time.h>
 #include <cctz/time_zone.h>
 
@@ -9,11 +11,16 @@ namespace coursegate::texts {
 namespace {
 
 // A zone that this machine's tzdata does not know counts as UTC, and times are then labelled UTC.
-cctz::time_zone zone_of(const user_locale& who, bool& is_utc)
+cctz::time_zone zone_of(const user_locale& who)
 {
-    cctz::time_zone out = cctz::utc_time_zone();
-    is_utc = who.time_zone == "UTC" || !cctz::load_time_zone(who.time_zone, &out);
+    cctz::time_zone out;
+    cctz::load_time_zone(who.time_zone, &out);
     return out;
+}
+
+bool is_utc(const user_locale& who)
+{
+    return who.time_zone.empty() || zone_of(who) == cctz::utc_time_zone();
 }
 
 std::string_view month_name(int month)
@@ -46,11 +53,6 @@ std::string_view month_name(int month)
     }
 }
 
-std::string two_digits(int n)
-{
-    return (n < 10 ? "0" : "") + std::to_string(n);
-}
-
 // Before the eleventh hour Ukrainian has another word for "at".
 std::string fix_ukrainian_preposition(std::string text)
 {
@@ -64,35 +66,61 @@ std::string fix_ukrainian_preposition(std::string text)
 
 std::string localizer::format_day(base::time_point t) const
 {
-    bool is_utc = false;
-    const auto at = cctz::convert(t, zone_of(locale_, is_utc));
+    const auto at = cctz::convert(t, zone_of(locale_));
     return text(
         say("{day} {year}"), {{"day", text(month_name(at.month()), {{"day", std::to_string(at.day())}})},
                                  {"year", std::to_string(at.year())}});
 }
 
+localizer localizer::with_full_dates() const
+{
+    auto out = *this;
+    out.has_full_dates_ = true;
+    return out;
+}
+
+localizer localizer::in_zone_for(const event_zone& where) const
+{
+    auto out = *this;
+    if (where.is_in_person || is_utc(locale_))
+        out.locale_.time_zone = where.time_zone;
+    return out;
+}
+
+std::string localizer::format_clock(base::time_point t) const
+{
+    return cctz::format("%H:%M ", t, zone_of(locale_)) +
+           (is_utc(locale_) ? "UTC" : "(" + format_time_zone(*this, locale_.time_zone, t) + ")");
+}
+
+std::string localizer::format_event_time(base::time_point t, const event_zone& where) const
+{
+    const auto there = in_zone_for(where);
+    return there.prepend_date(t, there.format_clock(t));
+}
+
 std::string localizer::format_time(base::time_point t) const
 {
-    bool is_utc = false;
-    const auto zone = zone_of(locale_, is_utc);
-    const auto at = cctz::convert(t, zone);
-    const auto today = cctz::civil_day(cctz::convert(now_, zone));
-    auto time = two_digits(at.hour()) + ":" + two_digits(at.minute());
-    if (is_utc)
-        time += " UTC";
-    if (cctz::civil_day(at) == today)
+    return prepend_date(t, is_utc(locale_) ? format_clock(t) : cctz::format("%H:%M", t, zone_of(locale_)));
+}
+
+std::string localizer::prepend_date(base::time_point t, const std::string& time) const
+{
+    const auto zone = zone_of(locale_);
+    const cctz::civil_day at(cctz::convert(t, zone)), today(cctz::convert(now_, zone));
+    if (!has_full_dates_ && at == today)
         return fix_ukrainian_preposition(text(say("today at {time}"), {{"time", time}}));
-    if (cctz::civil_day(at) == today - 1)
+    if (!has_full_dates_ && at == today - 1)
         return fix_ukrainian_preposition(text(say("yesterday at {time}"), {{"time", time}}));
-    const auto date = at.year() == today.year()
+    const auto date = !has_full_dates_ && at.year() == today.year()
                           ? text(month_name(at.month()), {{"day", std::to_string(at.day())}})
                           : format_day(t);
     return fix_ukrainian_preposition(text(say("{date} at {time}"), {{"date", date}, {"time", time}}));
 }
 
-std::string localizer::format_expiry(base::time_point end) const
+std::string localizer::format_expiry(base::time_point end, const event_zone& where) const
 {
-    return format_last_day(end) != format_day(end) ? format_last_day(end) : format_time(end);
+    return format_last_day(end) != format_day(end) ? format_last_day(end) : format_event_time(end, where);
 }
 
 std::string localizer::time_ago(base::time_point t) const

@@ -119,3 +119,22 @@ TEST_CASE("the English plural is found by the singular alone, which is all that 
     CHECK(embedded.text("en", singular, singular, 1) == "1 second ago");
     CHECK(embedded.text("en", singular, singular, 21) == "21 seconds ago");
 }
+
+TEST_CASE("an event follows the venue's, the reader's or the organiser's clock, and names it")
+{
+    const auto now = parse_time("2026-07-03T10:00:00Z"), start = parse_time("2026-07-03T18:00:00Z");
+    const auto reader = [&](const char* zone) { return localizer(shared_catalogue(), {"en", zone}, now); };
+    const auto far = reader("Asia/Novosibirsk");
+    CHECK(far.format_event_time(start, {"Europe/Moscow", true}) == "today at 21:00 (Moscow, UTC+3)");
+    CHECK(far.format_event_time(start, {"Europe/Moscow"}) == "4 July at 01:00 (Novosibirsk, UTC+7)");
+    CHECK(far.format_event_time(start, {"UTC", true}) == "today at 18:00 UTC");
+    CHECK(far.with_full_dates().format_event_time(start, {"Asia/Kathmandu", true}) ==
+          "3 July 2026 at 23:45 (Kathmandu, UTC+5:45)");
+    CHECK(far.format_event_time(parse_time("2026-12-01T18:00:00Z"), {"Europe/Berlin", true}) ==
+          "1 December at 19:00 (Berlin, UTC+1)");
+    for (const auto* unknown : {"UTC", "", "Nowhere/Land"}) {
+        CHECK(
+            reader(unknown).format_event_time(start, {"Europe/Berlin"}) == "today at 20:00 (Berlin, UTC+2)");
+        CHECK(reader(unknown).format_event_time(start) == "today at 18:00 UTC");
+    }
+}

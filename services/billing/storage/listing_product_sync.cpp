@@ -28,20 +28,21 @@ constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
           case when is_on_sale and coalesce(sells_until > now(), true) and missing in ('', 'way_to_pay')
             then 'on_sale' else 'withdrawn' end,
           slice, path, page_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person,
-          amount is null
+          amount is null, time_zone
         from listed
         except select product_id, seller_id, title, about, term, state, listed_by, listed_path, listed_title, staff_path,
-          happens_at, is_in_person, is_restricted, most_per_order, most_per_person, has_open_amount
+          happens_at, is_in_person, is_restricted, most_per_order, most_per_person, has_open_amount, time_zone
         from billing.products where product_id in (select item_id from listed)),
       saved as (insert into billing.products as p (product_id, seller_id, title, about, term, state, listed_by, listed_path,
-          listed_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person, has_open_amount)
+          listed_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person,
+          has_open_amount, time_zone)
         select * from wanted
         on conflict (product_id) do update set seller_id = excluded.seller_id, title = excluded.title,
           about = excluded.about, term = excluded.term, state = excluded.state, listed_path = excluded.listed_path,
           listed_title = excluded.listed_title, staff_path = excluded.staff_path, happens_at = excluded.happens_at,
           is_in_person = excluded.is_in_person, is_restricted = excluded.is_restricted,
           most_per_order = excluded.most_per_order, most_per_person = excluded.most_per_person,
-          has_open_amount = excluded.has_open_amount
+          has_open_amount = excluded.has_open_amount, time_zone = excluded.time_zone
         where p.listed_by = excluded.listed_by)
     update billing.products p set state = 'withdrawn'
     where listed_by is not null and state = 'on_sale' and product_id not in (select item_id from listed)

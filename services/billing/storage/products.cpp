@@ -122,6 +122,7 @@ product read_product(const pqxx::row& r)
     out.listed_title = db::get<std::string>(r, "listed_title");
     out.staff_path = db::get<std::string>(r, "staff_path");
     out.happens_at = db::get_optional<base::time_point>(r, "happens_at");
+    out.zone = {db::get<std::string>(r, "time_zone"), db::get<bool>(r, "is_in_person")};
     out.is_restricted = db::get<bool>(r, "is_restricted");
     out.has_open_amount = db::get<bool>(r, "has_open_amount");
     out.days = db::get_optional<int>(r, "days").value_or(0);

@@ -8,6 +8,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
+#include "coursegate/texts/localizer.hpp"
 
 #include <boost/describe/class.hpp>
 
@@ -67,6 +68,7 @@ struct product
     std::string listed_title{}; // of that page; empty: the product has its own card in the shop
     std::string staff_path{};   // the page on which it is edited
     std::optional<base::time_point> happens_at{};
+    texts::event_zone zone{}; // of happens_at
     bool is_restricted = false;
     bool has_open_amount = false; // the buyer names the amount, and `prices` is empty
 

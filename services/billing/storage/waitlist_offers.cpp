@@ -68,6 +68,9 @@ constexpr db::statement select_ended_offer{"billing.ended_offer", R"(
     from billing.waiting w join billing.products p using (product_id)
     where w.order_id is not null and (p.state <> 'on_sale' or p.until <= now()) limit 1)"};
 
+constexpr db::statement select_offer_zone{
+    "billing.select_offer_zone", "select billing.product_time_zone($1) as zone"};
+
 constexpr db::statement select_items_due{
     "billing.seats_reserved_for_waitlist", "select billing.seats_reserved_for_waitlist($1) as pieces"};
 
@@ -121,6 +124,7 @@ void notify_seat_offer(db::transaction& tx, const pqxx::row& r, const order& o, 
             : say("Your order is reserved until {until}. Pay for it, or decline to pass it to the next "
                   "person."));
     n.times = {{"until", until}};
+    n.time_zone = db::get_optional<std::string>(tx.exec(select_offer_zone, o.product_id)[0], "zone");
     n.until = until;
     n.urgent = true;
     n.set_link("/purchases/" + base::to_string(o.order_id), say("View order"));

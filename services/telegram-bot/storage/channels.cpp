@@ -17,7 +17,7 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(channel_change, (), (user_id, channel_id, course_id, course_title))
 BOOST_DESCRIBE_STRUCT(channel_check, (), (channel_id, bot, chat_id, checked_at))
-BOOST_DESCRIBE_STRUCT(channel_show, (), (show_id, title, starts_at, is_ticked))
+BOOST_DESCRIBE_STRUCT(channel_show, (), (show_id, title, starts_at, is_ticked, time_zone, is_online))
 
 namespace {
 
@@ -89,7 +89,7 @@ constexpr db::statement update_channel_access{"telegram.update_channel_access", 
     insert into channel_shows (channel_id, show_id) select $1, unnest($3::uuid[]) on conflict do nothing)"};
 
 constexpr db::statement select_channel_shows{"telegram.shows_for_channel", R"(
-    select s.show_id, s.title, s.starts_at, g.show_id is not null as is_ticked
+    select s.show_id, s.title, s.starts_at, s.time_zone, s.is_online, g.show_id is not null as is_ticked
     from telegram.v_shows s left join channel_shows g on g.show_id = s.show_id and g.channel_id = $1
     where s.course_id = $2 and (g.show_id is not null or s.state = 'announced' and s.ends_at > now())
     order by s.starts_at, s.show_id)"};

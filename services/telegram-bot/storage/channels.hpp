@@ -105,6 +105,8 @@ struct channel_show
     base::uuid show_id{};
     std::string title;
     base::time_point starts_at{};
+    std::string time_zone;
+    bool is_online = false;
     bool is_ticked = false;
 };
 

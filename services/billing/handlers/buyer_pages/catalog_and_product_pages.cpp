@@ -4,6 +4,7 @@
 #include "domain/order_search_parser.hpp"
 #include "domain/payment_limits.hpp"
 #include "domain/quantity_proration.hpp"
+#include "handlers/buyer_pages/catalog_sections.hpp"
 #include "handlers/buyer_pages/landing_page.hpp"
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
@@ -17,7 +18,9 @@
 #include "storage/storefront_queries.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/display_name.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
@@ -48,6 +51,7 @@ struct product_list_view
     std::vector<content_view> parts;
     std::set<std::string> with_other_prices; // pages that sell more than their card shows
     std::set<base::uuid> owned;              // products that the visitor owns
+    std::set<base::uuid> redundant;          // products that would add nothing for the visitor
     std::map<base::uuid, std::pair<seller, std::optional<seller_terms>>> sellers; // of the products
 };
 
@@ -103,8 +107,10 @@ product_list_view load_product_list(db::transaction& tx, std::int64_t course_id,
     for (const auto& p : out.products)
         ids.push_back(p.product_id);
     out.parts = load_product_contents(tx, ids);
-    if (!who.user_id.is_nil())
+    if (!who.user_id.is_nil()) {
         out.owned = owned_products(tx, who.user_id);
+        out.redundant = redundant_products(tx, who.user_id);
+    }
     for (const auto& p : out.products)
         if (!out.sellers.contains(p.seller_id))
             if (auto s = find_seller(tx, p.seller_id))
@@ -116,16 +122,21 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
     const visitor& who, const checkout_fields& entered = {})
 {
     nlohmann::json data{{"none", shelf.products.empty()}, {"products", nlohmann::json::array()},
-        {"heading", tr.text(say("Shop"))}};
+        {"heading", tr.text(say("Catalog"))}};
     for (const auto& p : shelf.products) {
         auto card = product_card_json(tr, p, shelf.parts, who);
         card["path"] = checkout_path(p.product_id, entered);
-        card["is_had"] = shelf.owned.contains(p.product_id);
+        card["is_bought"] = shelf.owned.contains(p.product_id);
+        card["is_had"] = shelf.owned.contains(p.product_id) || shelf.redundant.contains(p.product_id);
         if (!p.listed_title.empty())
             card.update({{"path", listing_page_path(p, entered)}, {"title", p.listed_title},
                 {"is_least", shelf.with_other_prices.contains(p.listed_path)}});
+        const auto first = std::ranges::find(shelf.parts, p.product_id, &content_view::product_id);
+        card["goods_path"] =
+            p.listed_path.empty() && first != shelf.parts.end() ? first->path : p.listed_path;
         data["products"].push_back(std::move(card));
     }
+    data.update(catalog_sections_json(tr, data["products"]));
     for (const auto& [id, one] : shelf.sellers)
         data["laws"].push_back(legal_details_json(tr, one.first, one.second));
     return data;
@@ -176,6 +187,7 @@ struct product_view
     quantity_limit limit;
     int quantity = 1; // as requested, capped by the limit
     bool is_owned = false;
+    product_gain gain;
     bool is_sold_out = false;                // for this visitor, who may have a seat already
     std::optional<order> reservation;        // the visitor's unpaid order that holds seats
     std::optional<waitlist_status> waitlist; // set if the visitor may want more seats than are left
@@ -280,10 +292,14 @@ product_view load_product_view(
     out.parts = load_product_contents(tx, {product_id});
     if (std::ranges::any_of(out.parts, [](const content_view& p) { return !p.path.empty(); }))
         out.items = load_item_descriptions(tx, product_id, who.user_id);
-    out.modules = load_product_modules(tx, product_id);
     out.sold_by = find_seller(tx, out.what.seller_id);
     out.terms = find_seller_terms(tx, out.what.seller_id);
-    out.landing = load_landing_content(tx, product_id);
+    if (!entered.is_box_only) {
+        out.modules = load_product_modules(tx, product_id);
+        out.landing = load_landing_content(tx, product_id);
+    }
+    if (!who.user_id.is_nil() && out.what.unlocks_lessons())
+        out.gain = load_product_gain(tx, who.user_id, product_id);
     if (can_view_drafts(who, out.what))
         out.in_test_mode = providers_in_test_mode(tx, out.what.seller_id);
     if (!who.user_id.is_nil())
@@ -401,7 +417,7 @@ void add_seat_availability(nlohmann::json& data, const site::page_translator& tr
     if (v.is_sold_out || v.what.places_left > 0) // else the visitor has one of the seats
         data["places_left"] = format_seats_left(tr, v.what.places_left);
     if (v.reservation)
-        data["holding"] = {{"by", tr.format_time(v.reservation->expires_at)},
+        data["holding"] = {{"by", tr.format_event_time(v.reservation->expires_at)},
             {"order_path", path_of_purchase(v.reservation->order_id)}};
 }
 
@@ -416,9 +432,15 @@ void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fi
     data["is_free_place"] = v.limit.is_free_seat;
     data["costs_nothing"] = v.what.is_free();
     entered.payment_option_key.clear();
-    for (entered.quantity = 1; entered.quantity <= v.limit.max_quantity; ++entered.quantity)
-        data["quantities"].push_back({{"n", entered.quantity}, {"chosen", entered.quantity == v.quantity},
-            {"path", checkout_path(v.what.product_id, entered)}});
+    for (entered.quantity = 1; entered.quantity <= v.limit.max_quantity; ++entered.quantity) {
+        auto path = checkout_path(v.what.product_id, entered);
+        if (entered.is_box_only) { // the buyer stays on the page that includes the box
+            std::ranges::replace(path, '?', '&');
+            path = v.what.listed_path + "?kind=" + path.substr(path.find('/', 1) + 1) + "#buy";
+        }
+        data["quantities"].push_back(
+            {{"n", entered.quantity}, {"chosen", entered.quantity == v.quantity}, {"path", path}});
+    }
 }
 
 nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr, const product_view& v,
@@ -433,6 +455,9 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         data["to_videos"] = path_to_videos(v.what);
     data["opens"] = to_string(v.what.opens);
     data["how_it_opens"] = unlock_mode_text(tr, v.what.opens);
+    data["adds_nothing"] = v.gain.adds_nothing;
+    if (!v.renewal_start || v.gain.adds_nothing) // a renewal says until when it lasts
+        data["gain"] = format_product_gain(tr, v.gain);
     if (v.renewal_start)
         data["ends"] = tr.format_last_day(*v.renewal_start);
     data["goods"] = item_links_json(tr, v.parts);
@@ -499,9 +524,11 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["lesson"] = entered.lesson_id == 0 ? std::string() : std::to_string(entered.lesson_id);
     // Checkout does not resume automatically if the visitor already owns the product, or has something to read or
     // enter.
-    data["may_go_on"] = !v.payment_options.empty() &&
+    const bool may_have_it = v.reservation || ((!v.what.listed_path.empty() || !v.what.is_sold_per_unit) &&
+                                                  !v.items.empty() && !v.items.front().note.empty());
+    data["may_go_on"] = !may_have_it && !v.payment_options.empty() &&
                         is_option_selected(v.payment_options.front(), entered) && !v.refusal &&
-                        !v.renewal_start && entered.error.empty();
+                        !v.renewal_start && !v.gain.is_mostly_owned() && entered.error.empty();
     data["needs_email"] =
         !v.payment_options.empty() && provider_needs_email(v.payment_options.front().provider);
     data["asks_email"] = !entered.payment_option_key.empty() && email.empty();
@@ -601,8 +628,14 @@ async::task<http::response> render_product_page(
         {"currency", entered.currency}});
     if (view.amount_error)
         data["amount_error"] = site::record_form_error(ctx.pages, who, *view.amount_error).sentence;
-    auto part = ctx.pages.render_content(
-        view.what.has_open_amount ? "custom_amount" : "product", data, reader_of(who));
+    auto part = ctx.pages.render_content(view.what.has_open_amount ? "custom_amount"
+                                         : entered.is_box_only     ? "purchase_box.part"
+                                                                   : "product",
+        data, reader_of(who));
+    const auto about = input::shorten(site::markdown_to_text(view.what.about), 200);
+    part.summary = about.empty() ? view.what.title : about;
+    if (const auto picture = data["story"].value("picture", ""); !picture.empty())
+        part.image = ctx.site_url + picture;
     if (view.is_sold_out)
         part.scripts.push_back(ctx.pages.asset_path("waitlist.js"));
     const bool is_refused = view.refusal.has_value() || !entered.error.empty();
@@ -613,8 +646,11 @@ async::task<http::response> render_product_page(
 
 async::task<http::response> product_page(const context& ctx, http::request& request, const visitor& who)
 {
-    const auto entered = parse_checkout_query(request);
+    auto entered = parse_checkout_query(request);
     const auto id = site::path_uuid(request, "product");
+    entered.is_box_only = request.query.get("box").has_value();
+    if (entered.is_box_only)
+        co_return co_await render_product_page(ctx, who, id, entered);
     co_return co_await render_product_and_count_view(ctx, who, id, entered);
 }
 
@@ -654,6 +690,7 @@ async::task<http::response> seller_shop_page(const context& ctx, http::request& 
     entered.came_by = normalize_source_tag(request.query.get("from").value_or(""));
     auto data = product_list_json(site::page_translator(ctx.pages, who), shelf, who, entered);
     data["heading"] = found->name;
+    data.erase("section_links"); // they may lead to other sellers
     co_return to_response(ctx.pages.render_content("shop", data, reader_of(who)));
 }
 

@@ -196,6 +196,9 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
 {
     if (v.order.opens != unlock_mode::no_videos)
         return unlock_mode_text(tr, v.order.opens);
+    const auto is_shown_below = [](const content_view& p) { return !p.confirmation_path.empty(); };
+    if (!v.parts.empty() && std::ranges::all_of(v.parts, is_shown_below))
+        return {};
     if (v.items.empty())
         return tr.text(say("Your purchase is ready to use."));
     if (v.after.refund.is_used && !v.has_open_amount())
@@ -208,7 +211,7 @@ status_message purchase_status_message(
     const site::page_translator& tr, const purchase_view& v, purchase_status stage)
 {
     const auto left = format_money(v.left, tr.language());
-    const auto by = tr.format_time(v.order.expires_at);
+    const auto by = tr.format_event_time(v.order.expires_at);
     const auto until = [&](std::string_view without_seats) {
         return tr.text(
             v.order.holds_places ? say("Your seat is reserved until {by}.") : without_seats, {{"by", by}});
@@ -339,7 +342,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         data["pay_url"] = p.pay_url;
         data["has_pay_lines"] = !p.pay_text.empty();
         data["pay_lines"] = non_empty_lines(p.pay_text);
-        data["by"] = tr.format_time(v.order.expires_at);
+        data["by"] = tr.format_event_time(v.order.expires_at);
         data["holds_places"] = v.order.holds_places;
         data["leads_on"] = leads_on && !p.pay_url.empty();
     }
@@ -368,6 +371,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {
         if (!v.what || v.what->unlocks_lessons())
             data["to_videos"] = v.what ? path_to_videos(*v.what) : "/dashboard";
+        data["order_id"] = base::to_string(v.order.order_id);
         data["goods"] = item_links_json(tr, v.parts);
     }
     if (v.to_enrol)

@@ -40,7 +40,7 @@ std::string format_access_term(const site::page_translator& tr, const product& p
     switch (p.term) {
     case term::forever:
         if (p.happens_at)
-            return tr.format_time(*p.happens_at);
+            return tr.format_event_time(*p.happens_at, p.zone);
         if (p.is_sold_per_unit && p.is_free())
             return {};
         return tr.text(p.is_sold_per_unit ? say("One-time payment") : say("Lifetime access"));
@@ -80,6 +80,22 @@ std::string format_content_summary(
     return (videos > 0 ? tr.plural(say("{n} video"), say("{n} videos"), videos)
                        : tr.plural(say("{n} lesson"), say("{n} lessons"), lessons)) +
            length + (goods.empty() ? "" : " · " + goods);
+}
+
+std::string format_product_gain(const site::page_translator& tr, const product_gain& gain)
+{
+    if (gain.adds_nothing)
+        return tr.text(
+            say("You already have access to all of these videos. This purchase adds no new ones."));
+    if (gain.new_videos == gain.videos)
+        return {};
+    if (gain.new_videos > 0)
+        return tr.text(say("New videos for you: {new} of {all}. You already have access to the rest."),
+            {{"new", tr.number(gain.new_videos)}, {"all", tr.number(gain.videos)}});
+    return tr.text(
+        gain.has_new_goods
+            ? say("You already have access to all of these videos. This purchase adds the other items in the bundle.")
+            : say("You can already watch the videos published so far. This purchase covers future access."));
 }
 
 std::string format_seats_left(const site::page_translator& tr, std::optional<int> left)
@@ -137,7 +153,7 @@ nlohmann::json item_links_json(const site::page_translator& tr, const std::vecto
     auto out = nlohmann::json::array();
     for (const auto& p : parts)
         if (!p.path.empty())
-            out.push_back({{"what", p.part}, {"way", p.path},
+            out.push_back({{"what", p.part}, {"way", p.path}, {"confirmation_path", p.confirmation_path},
                 {"action_label", p.action_label.empty() ? std::string() : tr.text(p.action_label)}});
     return out;
 }

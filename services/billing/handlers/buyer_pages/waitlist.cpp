@@ -227,7 +227,7 @@ void add_waitlist_offer(
         data["heading"] = tr.text(say("A seat is available for you"));
         data["sentence"] = tr.plural(say("{n} seat is reserved for you until {by}."),
             say("{n} seats are reserved for you until {by}."), o.quantity,
-            {{"by", tr.format_time(o.expires_at)}});
+            {{"by", tr.format_event_time(o.expires_at)}});
     }
     if (o.total.parts == 0)
         for (const auto* about_paying : {"first", "no_way", "has_others"})

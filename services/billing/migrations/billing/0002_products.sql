@@ -27,6 +27,7 @@ create table products (
     staff_path text, -- where the listing is edited
     happens_at timestamptz,
     is_in_person boolean not null default false,
+    time_zone text, -- of happens_at
     is_restricted boolean not null default false,
     has_open_amount boolean not null default false, -- the buyer chooses the amount, as for a tip
     check ((term = 'days') = (days is not null)),

@@ -7,7 +7,7 @@ create function placeholder_seller_id() returns uuid language sql immutable as $
 -- somebody else's product or goods, and billing ignores the listing.
 -- Any currency of the seller pays a listing without a price.
 create view judged_listings as
-    select l.*, coalesce(c.seller_id, placeholder_seller_id()) as seller_id, s.name as seller, s.contact,
+    select l.*, coalesce(c.seller_id, placeholder_seller_id()) as seller_id, s.name as seller,
         case when exists (select from products p where p.product_id = l.item_id and (p.listed_by is distinct from l.slice
                     or p.seller_id <> placeholder_seller_id() and p.seller_id is distinct from c.seller_id))
                 or exists (select from v_goods g where g.item_id = l.item_id and g.slice <> l.slice) then 'id'
@@ -23,18 +23,19 @@ create view judged_listings as
     from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
 
 -- For the listing's own page. `is_on_sale`: billing takes orders now. `missing`: '', 'seller', 'terms', 'way_to_pay',
--- 'currency' (Stars buy nothing that takes place in person) or 'id'. Without a seller, the last three columns are null.
+-- 'currency' (Stars buy nothing that takes place in person) or 'id'.
 create view v_listed_products as
     select l.item_id,
         l.missing in ('', 'way_to_pay') and l.is_on_sale and coalesce(l.sells_until > now(), true)
             and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale') as is_on_sale,
-        l.missing = '' as can_be_paid, l.missing, nullif(l.seller_id, placeholder_seller_id()) as seller_id, l.seller, l.contact
+        l.missing = '' as can_be_paid, l.missing, l.seller
     from judged_listings l;
 
 -- Always one row. The texts are empty for a product that its seller keeps.
 create function product_listing(of_product uuid) returns table (listed_path text, listed_title text, staff_path text,
-    happens_at timestamptz, is_restricted boolean) language sql stable as $$
-    select coalesce(listed_path, ''), coalesce(listed_title, ''), coalesce(staff_path, ''), happens_at, is_restricted
+    happens_at timestamptz, is_restricted boolean, time_zone text, is_in_person boolean) language sql stable as $$
+    select coalesce(listed_path, ''), coalesce(listed_title, ''), coalesce(staff_path, ''), happens_at, is_restricted,
+        coalesce(time_zone, 'UTC'), is_in_person
     from billing.products where product_id = of_product $$;
 
 -- Whether the product is listed, and this person can't buy it in this currency now. It reads the listing itself, which

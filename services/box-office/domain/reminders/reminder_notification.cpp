@@ -9,8 +9,8 @@ namespace coursegate::box_office {
 
 using texts::say;
 
-events::notice_wanted reminder_notification(const show& s, const std::string& step,
-    const reminder_recipient& who, const std::string& when, base::time_point now)
+events::notice_wanted reminder_notification(
+    const show& s, const std::string& step, const reminder_recipient& who, base::time_point now)
 {
     const bool is_hour = step == "hour";
     const bool watches = s.is_live && !who.has_door;
@@ -23,7 +23,9 @@ events::notice_wanted reminder_notification(const show& s, const std::string& st
         {{"title", s.title}});
     if (!s.is_online && !watches)
         n.values["place"] = s.place.empty() ? "—" : s.place;
-    n.values["when"] = when;
+    n.times = {{"when", s.starts_at}};
+    n.set_event_zone(s.time_zone, !s.is_online && !watches);
+    n.topic = "events";
     n.course_id = s.course_id;
     n.until = std::min<base::time_point>(s.starts_at, now + std::chrono::hours(1));
     if (watches)

@@ -14,14 +14,12 @@ struct reminder_recipient
     base::uuid user_id{};
     bool is_holder = false;
     bool is_unasked = false; // admitted only as a student of the course
-    std::string locale;
-    std::string time_zone;
-    bool has_door = false; // holds a ticket for the venue
+    bool has_door = false;   // holds a ticket for the venue
 };
 
-// `step` is "day" or "hour", and `when` is the start time as the recipient reads it. A ticket holder has opted in, so
-// the one-hour reminder ignores quiet hours and sender limits. A course's student has not, and can block the sender.
-events::notice_wanted reminder_notification(const show& s, const std::string& step,
-    const reminder_recipient& who, const std::string& when, base::time_point now);
+// `step` is "day" or "hour". A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
+// limits. A course's student has not.
+events::notice_wanted reminder_notification(
+    const show& s, const std::string& step, const reminder_recipient& who, base::time_point now);
 
 } // namespace coursegate::box_office

@@ -62,6 +62,8 @@ events::notice_wanted show_change_notification(const show& before, const show& a
     if (!after.is_online)
         n.values["place"] = after.place;
     n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
+    n.set_event_zone(after.time_zone, !after.is_online);
+    n.topic = has_opted_in ? events::topics::account : "events";
     if (after.is_live && after.is_online && !after.is_cancelled())
         n.set_link(after.live_path(), say("Go to live stream"));
     else

@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/texts/localizer.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -33,7 +34,9 @@ struct show
     std::optional<base::uuid> poster_id{};
     bool is_live = false;   // streamed here, by stage
     int recording_days = 7; // from the end of the stream; 0: viewers get no recording
+    std::string host{};     // who presents it; may be empty
 
+    texts::event_zone zone() const { return {time_zone, !is_online}; }
     bool has_venue_and_stream() const { return is_live && !is_online; }
     bool has_studio() const { return is_live && !is_draft(); } // stage knows no draft
     bool is_draft() const { return state == "draft"; }

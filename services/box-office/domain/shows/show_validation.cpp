@@ -32,6 +32,7 @@ void normalize_show(show& s, bool is_stage_enabled, base::time_point now)
 {
     s.title = validate_required_text(s.title, "title", 100);
     s.about = site::validate_markdown(s.about, "about", 4000);
+    s.host = site::validate_form_line(s.host, "host", 100);
     s.place = s.is_online ? std::string() : validate_required_text(s.place, "place", 200);
     s.join_url =
         s.is_online && !s.is_live ? site::validate_form_line(s.join_url, "join_url", 500) : std::string();

@@ -42,6 +42,7 @@ struct ticket
     std::optional<int> recording_days{};          // nullopt: the ticket has no stream
     std::optional<base::time_point> watched_at{}; // when its holder began to watch with it
     bool may_watch = false;                       // the stream or its recording, now or later
+    std::string time_zone = "UTC";                // the show's
 
     bool is_used() const { return scanned_at || watched_at; }
 };

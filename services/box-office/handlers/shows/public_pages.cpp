@@ -1,16 +1,15 @@
-// /events: the upcoming shows, and the page that sells a show. Its forms go to billing.
+// /events: the upcoming shows, and the page that sells a show. It includes billing's purchase box.
 #include "domain/shows/admission_text.hpp"
+#include "domain/shows/time_and_place.hpp"
 #include "handlers/season_passes/routes.hpp"
 #include "handlers/shows/routes.hpp"
 #include "storage/shows/public_listing.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/money.hpp"
-#include "coursegate/site/display_name.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
-#include "coursegate/site/time_input.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -23,7 +22,6 @@ namespace {
 
 using texts::say;
 
-constexpr int max_tickets_per_order = 10;
 constexpr std::chrono::minutes join_lead_time{30}; // before the show; from then on "Join" is the main button
 
 struct public_show_view
@@ -31,15 +29,15 @@ struct public_show_view
     show details;
     std::vector<ticket_offer> offers;
     admission visitor_admission{};
-    std::optional<show_seller> seller{};
     std::vector<season_offer> seasons{};
     std::string channels{}; // as load_channel_titles() gives them
+    std::string organizer{};
 };
 
 // Order parameters from the URL. Unusable ones are ignored, because other sites append parameters to links.
 struct order_params
 {
-    std::string kind, quantity, from;
+    std::string kind, quantity, from, code;
 };
 
 base::money price_of_offer(const ticket_offer& k)
@@ -65,22 +63,22 @@ std::string tracking_query(const std::string& from, char joiner)
 order_params parse_order_params(const http::request& request)
 {
     order_params out{request.query.get("kind").value_or(""), request.query.get("quantity").value_or(""),
-        request.query.get("from").value_or("")};
+        request.query.get("from").value_or(""), request.query.get("code").value_or("")};
+    if (out.quantity != "10" && (out.quantity.size() != 1 || out.quantity < "1" || out.quantity > "9"))
+        out.quantity = "1";
     if (out.from.size() > 64)
         out.from.clear();
     return out;
 }
 
 // What a card in the list and the top of the page share.
-nlohmann::json show_summary_data(
-    const context& ctx, const site::page_translator& tr, const public_show_view& v)
+nlohmann::json show_summary_data(const site::page_translator& tr, const public_show_view& v)
 {
     const auto& s = v.details;
-    const auto when = format_start_time(s, ctx.pages.translations(), tr.seen_by);
     nlohmann::json out{{"title", s.title}, {"path", s.path()}, {"poster", s.poster_path()},
-        {"when", when.own}, {"local_when", when.local}, {"place", s.place}, {"is_online", s.is_online},
+        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"place", s.place}, {"is_online", s.is_online},
         {"is_live", s.is_live}, {"has_ended", s.is_over(tr.now())},
-        {"has_ticket", v.visitor_admission.tickets > 0}, {"price", tr.text(say("For enrolled students"))}};
+        {"has_ticket", v.visitor_admission.tickets > 0}, {"price", tr.text(say("For course students"))}};
     if (const auto cheapest = std::ranges::min_element(v.offers, {}, &ticket_offer::amount);
         !s.is_for_course() && cheapest != v.offers.end())
     {
@@ -93,16 +91,15 @@ nlohmann::json show_summary_data(
     return out;
 }
 
-nlohmann::json offer_data(const site::page_translator& tr, const visitor& who, const show& s,
-    const ticket_offer& k, const order_params& asked)
+nlohmann::json offer_data(
+    const site::page_translator& tr, const show& s, const ticket_offer& k, const order_params& asked)
 {
     const auto id = base::to_string(k.kind_id);
-    const auto price = price_of_offer(k);
+    const auto kept = tracking_query(asked.from, '&') +
+                      (asked.code.empty() ? "" : "&code=" + base::percent_encode(asked.code));
     nlohmann::json out{{"kind_id", id}, {"kind_title", k.title}, {"price", format_price(tr, k)},
-        {"currency", k.currency}, {"decimal", base::to_decimal_string(price)},
-        {"way", "any " + k.currency + " " + std::to_string(k.amount)}, {"is_free", k.amount == 0},
-        {"is_sold_out", is_sold_out(k)}, {"once", base::to_string(base::new_uuid())},
-        {"needs_email", k.amount > 0 && site::display_email(who.email).empty() && k.currency == "RUB"}};
+        {"currency", k.currency}, {"decimal", base::to_decimal_string(price_of_offer(k))},
+        {"is_sold_out", is_sold_out(k)}, {"choice_path", s.path() + "?kind=" + id + kept}};
     out["gives"] =
         s.is_live ? describe_admission(tr, !s.is_online && k.admits_to != "stream", k.recording_days) : "";
     if (k.places_left && !is_sold_out(k))
@@ -113,24 +110,8 @@ nlohmann::json offer_data(const site::page_translator& tr, const visitor& who, c
         out["place_in_line"] = tr.number(*k.place_in_line);
     else if (!k.can_be_ordered)
         out["is_closed"] = true;
-    else if (who.auth.signed_in_by == "mini_app" && k.amount > 0 && price.currency != base::currency::stars)
-        out["is_for_site"] = true; // Telegram's terms
     else
-        out["has_form"] = true;
-    const auto limit = k.amount == 0 ? 1
-                       : is_sold_out(k)
-                           ? max_tickets_per_order
-                           : std::min(k.places_left.value_or(max_tickets_per_order), max_tickets_per_order);
-    out["chooses_quantity"] = limit > 1;
-    out["may_want_more"] = k.amount > 0 && limit < max_tickets_per_order;
-    for (int n = 1; n <= limit; ++n) {
-        const auto quantity = std::to_string(n);
-        out["quantities"].push_back({{"pieces", quantity},
-            {"total", base::format_money({k.amount * n, price.currency}, tr.language())},
-            {"is_asked", asked.kind == id && asked.quantity == quantity},
-            {"way_back",
-                s.path() + "?kind=" + id + "&quantity=" + quantity + tracking_query(asked.from, '&')}});
-    }
+        out["product_path"] = "/shop/" + id + "?quantity=" + asked.quantity + kept;
     return out;
 }
 
@@ -140,8 +121,8 @@ base::uuid preselected_ticket_type(const std::vector<ticket_offer>& offers, cons
     const auto rank = [&](const ticket_offer& k) {
         return base::to_string(k.kind_id) == asked.kind ? 0
                : k.open_order_id                        ? 1
-               : k.can_be_ordered && !is_sold_out(k)    ? 2
-               : k.place_in_line                        ? 3
+               : k.place_in_line                        ? 2
+               : k.can_be_ordered && !is_sold_out(k)    ? 3
                                                         : 4;
     };
     return std::ranges::min_element(offers, {}, rank)->kind_id;
@@ -152,16 +133,19 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
 {
     const auto& s = v.details;
     const bool is_open = s.state == "announced" && !s.is_over(tr.now());
-    auto data = show_summary_data(ctx, tr, v);
+    auto data = show_summary_data(tr, v);
     data.update({{"show_id", base::to_string(s.show_id)}, {"about", site::markdown_to_html(s.about, 2)},
         {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
-        {"time_zone", s.time_zone}, {"asks_clock", !who.is_authenticated() || who.time_zone == "UTC"},
-        {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
+        {"stream_when", format_stream_start(tr, s)}, {"map_url", map_url(s)}, {"host", s.host},
+        {"organizer", v.organizer}, {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
         {"is_over", s.state == "announced" && !is_open && !v.visitor_admission.recording_days},
-        {"is_open", is_open}, {"is_for_course", s.is_for_course()}, {"from", asked.from},
-        {"address", ctx.site_url + s.path()}, {"source", tracking_query(asked.from, '?')},
-        {"email", site::display_email(who.email)},
+        {"is_open", is_open}, {"is_for_course", s.is_for_course()}, {"address", ctx.site_url + s.path()},
+        {"source", tracking_query(asked.from, '?')},
+
         {"may_change", site::rights_of(who, site::right::sales).can_edit(s.course_id)}});
+    if (is_open)
+        data["share_link"] = "https://t.me/share/url?url=" + base::percent_encode(ctx.site_url + s.path()) +
+                             "&text=" + base::percent_encode(s.title);
     const auto minutes = (s.ends_at - s.starts_at) / std::chrono::minutes(1);
     data["length"] = minutes % 60 == 0 ? tr.plural(say("{n} hour"), say("{n} hours"), minutes / 60)
                                        : tr.plural(say("{n} minute"), say("{n} minutes"), minutes);
@@ -183,21 +167,21 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
     if (v.visitor_admission.tickets > 0)
         std::erase_if(v.offers, [](const ticket_offer& k) { return k.amount == 0; });
     data["sells"] = (is_open || s.is_draft()) && !v.offers.empty();
+    data["is_choosing"] = !asked.kind.empty();
     data["has_choice"] = v.offers.size() > 1;
     for (const auto& k : v.offers) {
-        data["offers"].push_back(offer_data(tr, who, s, k, asked));
+        data["offers"].push_back(offer_data(tr, s, k, asked));
         data["offers"].back()["is_chosen"] = k.kind_id == preselected_ticket_type(v.offers, asked);
     }
-    if (v.seller)
-        data["law"] = {{"terms_path", "/shops/" + base::to_string(v.seller->seller_id) + "/terms"},
-            {"seller", v.seller->seller}, {"contact", v.seller->contact}, {"has_terms", v.seller->has_terms}};
     return data;
 }
 
 async::task<http::response> events_page(const context& ctx, http::request& request, const visitor& who)
 {
     std::vector<season_offer> seasons;
+    std::map<base::uuid, base::time_point> recordings;
     auto read = [&](db::transaction& tx) {
+        recordings = list_recording_ends(tx, who.user_id);
         seasons = list_season_offers(tx, who.user_id);
         std::vector<public_show_view> out;
         for (const auto& s : list_visible_shows(tx, who.user_id))
@@ -209,8 +193,12 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"source", tracking_query(parse_order_params(request).from, '?')}};
-    for (const auto& v : all)
-        data["shows"].push_back(show_summary_data(ctx, tr, v));
+    for (const auto& v : all) {
+        data["shows"].push_back(show_summary_data(tr, v));
+        if (const auto end = recordings.find(v.details.show_id); end != recordings.end())
+            data["shows"].back().update({{"path", v.details.live_path()},
+                {"recording", {{"when", tr.format_expiry(end->second, {v.details.time_zone})}}}});
+    }
     add_season_offers_data(data, tr, seasons);
     co_return to_response(ctx.pages.render_content("events", data, reader_of(who)));
 }
@@ -223,8 +211,8 @@ async::task<http::response> event_page(const context& ctx, http::request& reques
         if (!s)
             return std::nullopt;
         return public_show_view{*s, list_ticket_offers(tx, id, who.user_id),
-            load_admission(tx, id, who.user_id), find_show_seller(tx, id),
-            list_season_offers(tx, who.user_id, id), load_channel_titles(tx, id)};
+            load_admission(tx, id, who.user_id), list_season_offers(tx, who.user_id, id),
+            load_channel_titles(tx, id), load_organizer(tx, id)};
     };
     const auto v = co_await ctx.db.snapshot(read);
     // A hidden show and a wrong id get the same response.
@@ -238,14 +226,10 @@ async::task<http::response> event_page(const context& ctx, http::request& reques
     const site::page_translator tr(ctx.pages, who);
     const auto data = event_page_data(ctx, tr, who, *v, parse_order_params(request));
     auto part = ctx.pages.render_content("event", data, reader_of(who));
-    part.scripts = {ctx.pages.asset_path("event.js")};
     part.is_unlisted = s.is_draft() || s.is_for_course();
     // Messengers keep a preview for days, so it has the date and never "today".
-    const texts::localizer later(
-        ctx.pages.translations(), {who.language, s.time_zone}, s.starts_at - std::chrono::days(800));
     part.summary = s.is_cancelled() ? tr.text(say("This event has been cancelled."))
-                                    : later.format_time(s.starts_at) + " (" +
-                                          site::format_time_zone(tr, s.time_zone, s.starts_at) + ") · " +
+                                    : tr.with_full_dates().format_event_time(s.starts_at, s.zone()) + " · " +
                                           (s.is_online ? tr.text(say("Online")) : s.place);
     part.image = s.poster_id ? ctx.site_url + s.poster_path() : std::string();
     co_return to_response(part);

@@ -55,7 +55,7 @@ show_form_values to_form_values(const site::multipart& form)
     const auto text = [&](const std::string& name) { return has(name) ? form.text(name) : std::string(); };
     show_form_values out{text("version"), text("course_id"), text("title"), text("about"), text("starts_at"),
         text("repeat"), text("time_zone"), text("minutes"), text("where"), text("place"), text("join_url"),
-        text("places"), text("audience"), text("currency"), text("recording_days")};
+        text("places"), text("audience"), text("currency"), text("recording_days"), text("host")};
     for (std::size_t row = 0; row < max_ticket_types && has(ticket_type_input_name(row, "title")); ++row)
         out.kinds.push_back(
             {text(ticket_type_input_name(row, "kind_id")), text(ticket_type_input_name(row, "title")),
@@ -74,7 +74,7 @@ show_form_values to_form_values(const show& s, const std::vector<ticket_type>& k
     show_form_values out{std::to_string(s.version), std::to_string(s.course_id), s.title, s.about,
         start.local, start.repeat, s.time_zone,
         std::to_string((s.ends_at - s.starts_at) / std::chrono::minutes(1)), where, s.place, s.join_url,
-        number(s.places), s.audience, {}, number(s.recording_days)};
+        number(s.places), s.audience, {}, number(s.recording_days), s.host};
     for (const auto& k : kinds) {
         if (!k.is_on)
             continue;
@@ -105,6 +105,7 @@ show_input parse_show_form(const show_form_values& entered, std::vector<std::siz
         s.recording_days =
             parse_recording_days(entered.recording_days, "recording_days").value_or(s.recording_days);
     s.place = entered.place;
+    s.host = entered.host;
     s.join_url = entered.join_url;
     s.places = parse_capacity(entered.places, "places");
     s.audience = entered.audience;

@@ -30,13 +30,14 @@ struct show_form_values
     std::string time_zone, minutes;
     std::string where; // "hall", "hall_and_stream", "stream", or "online" by a link to another site
     std::string place, join_url, places, audience, currency, recording_days;
+    std::string host{};
     std::vector<ticket_type_form_values> kinds{};
 
     site::time_input start() const { return {starts_at, time_zone, repeat}; }
 };
 BOOST_DESCRIBE_STRUCT(show_form_values, (),
     (version, course_id, title, about, starts_at, repeat, time_zone, minutes, where, place, join_url, places,
-        audience, currency, recording_days, kinds))
+        audience, currency, recording_days, host, kinds))
 
 // An input that was not sent is empty.
 show_form_values to_form_values(const site::multipart& form);

@@ -93,6 +93,7 @@ show_input parse_show_input(const http::request& request, site::image_body sent)
     s.is_live = body.optional_flag("is_live").value_or(false);
     s.recording_days =
         body.optional_integer("recording_days", 0, max_recording_days).value_or(s.recording_days);
+    s.host = body.optional_text("host").value_or("");
     s.place = body.optional_text("place").value_or("");
     s.join_url = body.optional_text("join_url").value_or("");
     s.places = body.optional_integer("places", 1, max_capacity);

@@ -1,5 +1,6 @@
 // The "My tickets" page and its API.
 #include "domain/shows/admission_text.hpp"
+#include "domain/shows/time_and_place.hpp"
 #include "domain/tickets/ticket_code.hpp"
 #include "handlers/wallet/wallet_routes.hpp"
 #include "storage/shows/show_queries.hpp"
@@ -60,15 +61,27 @@ nlohmann::json ticket_card_data(
     return out;
 }
 
+void keep_tickets_of_order(wallet& all, const std::string& order_id, const std::string& kind_id)
+{
+    for (auto& s : all.shows)
+        std::erase_if(s.tickets, [&](const own_ticket& t) {
+            return base::to_string(t.details.order_id) != order_id ||
+                   base::to_string(t.details.kind_id) != kind_id;
+        });
+}
+
 // The next show that the reader attends is on top. Recordings and cancelled shows follow the coming ones, and all
-// others are collapsed.
+// others are collapsed. With ?order= and ?item=: the fragment for the confirmation page, or 204 without a valid ticket.
 async::task<http::response> own_tickets_page(const context& ctx, http::request& request, const visitor& who)
 {
-    const auto found = co_await reconcile_and_load_wallet(ctx, request, who);
+    auto found = co_await reconcile_and_load_wallet(ctx, request, who);
+    const auto item = request.query.get("item");
+    if (item)
+        keep_tickets_of_order(found, request.query.get("order").value_or(""), *item);
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"awaited", nlohmann::json::array()}, {"waits", !found.awaited.empty()},
         {"has_calendar_link", found.has_calendar_link}, {"earlier", nlohmann::json::array()},
-        {"as_of", texts::localizer(ctx.pages.translations(), tr.seen_by, {}).format_time(tr.now())}};
+        {"as_of", tr.with_full_dates().format_event_time(tr.now())}};
     for (const auto& title : found.awaited)
         data["awaited"].push_back({{"show_title", title}});
     bool has_next = false;
@@ -98,6 +111,11 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
             data[is_valid ? "ahead" : watches ? "recorded" : "called_off"].push_back(std::move(one));
         else
             data["earlier"].insert(data["earlier"].begin(), std::move(one));
+    }
+    if (item) {
+        data["item"] = *item;
+        co_return has_next ? site::to_response(ctx.pages.render_content("order_tickets", data, tr.seen_by))
+                           : http::response::text(204, "");
     }
     data["has_earlier"] = !data["earlier"].empty();
     data["has_none_ahead"] = !data.contains("ahead") && !data.contains("recorded") && found.awaited.empty();
@@ -138,9 +156,10 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
 
 nlohmann::json ticket_show_data(const context& ctx, const show& s, const visitor& who)
 {
-    const auto when = format_start_time(s, ctx.pages.translations(), site::reader_of(who), {});
-    return {{"show_title", s.title}, {"show_path", s.path()}, {"when", when.own}, {"when_there", when.local},
-        {"place", s.place}, {"is_online", s.is_online}, {"is_live", s.is_live},
+    const auto tr = site::page_translator(ctx.pages, who).with_full_dates(); // tickets are kept offline
+    return {{"show_title", s.title}, {"show_path", s.path()},
+        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"stream_when", format_stream_start(tr, s)},
+        {"map_url", map_url(s)}, {"place", s.place}, {"is_online", s.is_online}, {"is_live", s.is_live},
         {"is_cancelled", s.is_cancelled()}};
 }
 

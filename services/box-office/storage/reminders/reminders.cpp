@@ -12,7 +12,7 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(reminder_recipient, (), (user_id, is_holder, is_unasked, locale, time_zone, has_door))
+BOOST_DESCRIBE_STRUCT(reminder_recipient, (), (user_id, is_holder, is_unasked, has_door))
 
 namespace {
 
@@ -39,7 +39,7 @@ constexpr db::statement lock_show_for_share{
 // a cancellation. All instances insert in one order, so they can't deadlock.
 constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     with due as (
-        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, n.locale, n.time_zone
+        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder
         from tickets.shows s
         join tickets.reminder_steps r on r.step = $2 and s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
         cross join (
@@ -59,7 +59,7 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
         insert into tickets.reminders (show_id, starts_at, step, user_id)
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
     select user_id, is_holder, not tickets.has_asked_to_attend(show_id, user_id) as is_unasked,
-        locale, time_zone, exists (select from tickets.ticket_facts f
+        exists (select from tickets.ticket_facts f
         where f.holder_id = due.user_id and f.show_id = $1 and f.state = 'valid' and f.has_door) as has_door
     from due join new using (user_id))"};
 
@@ -73,12 +73,10 @@ constexpr db::statement copy_reminders{"tickets.join_reminders", R"(
 constexpr db::statement delete_reminders_of{
     "tickets.delete_reminders_of", "delete from tickets.reminders where user_id = $1"};
 
-void send_reminder(db::transaction& tx, const base::keyring& keys, const texts::catalogue& translations,
-    const show& s, const std::string& step, const reminder_recipient& who)
+void send_reminder(db::transaction& tx, const base::keyring& keys, const show& s, const std::string& step,
+    const reminder_recipient& who)
 {
-    // The notification's `times` would give UTC to a reader whose zone we don't know; this gives the show's time zone.
-    const auto when = format_start_time(s, translations, {who.locale, who.time_zone}).own;
-    auto n = reminder_notification(s, step, who, when, base::now());
+    auto n = reminder_notification(s, step, who, base::now());
     if (n.urgent) {
         auto held = list_user_tickets(tx, who.user_id);
         std::erase_if(
@@ -89,8 +87,7 @@ void send_reminder(db::transaction& tx, const base::keyring& keys, const texts::
 }
 
 // True: more may be due.
-bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const texts::catalogue& translations,
-    const pending_reminder& open)
+bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const pending_reminder& open)
 {
     const auto s = db::read_first<show>(tx.exec(lock_show_for_share, open.show_id));
     if (!s)
@@ -98,21 +95,20 @@ bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const t
     const auto people = db::read_all<reminder_recipient>(
         tx.exec(insert_due_reminders, open.show_id, open.step, reminder_batch_size));
     for (const auto& who : people)
-        send_reminder(tx, keys, translations, *s, open.step, who);
+        send_reminder(tx, keys, *s, open.step, who);
     return !people.empty();
 }
 
 } // namespace
 
-async::task<void> send_reminders(
-    db::pool& db, const base::keyring& keys, const texts::catalogue& translations)
+async::task<void> send_reminders(db::pool& db, const base::keyring& keys)
 {
     auto query = [](db::transaction& tx) {
         return db::read_all<pending_reminder>(tx.exec(select_pending_reminders));
     };
     const auto all = co_await db.read_once(query);
     for (const auto& open : all) {
-        auto some = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, translations, open); };
+        auto some = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, open); };
         for (bool more = true; more;)
             more = co_await db.transact(some);
     }

@@ -9,13 +9,11 @@
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::box_office {
 
 // Queues all due reminders, a few hundred per transaction.
-async::task<void> send_reminders(
-    db::pool& db, const base::keyring& keys, const texts::catalogue& translations);
+async::task<void> send_reminders(db::pool& db, const base::keyring& keys);
 
 // Deletes the rows of start times that have passed.
 void purge_reminders(db::transaction& tx);

@@ -34,11 +34,11 @@ constexpr db::statement select_show_quota{"tickets.select_show_quota", R"(
 
 constexpr db::statement upsert_show{"tickets.save_show", R"(
     insert into tickets.shows as s (show_id, course_id, title, about, starts_at, ends_at, time_zone, is_online, place,
-        join_url, places, audience, state, sequence, poster_id, is_live, recording_days)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17)
+        join_url, places, audience, state, sequence, poster_id, is_live, recording_days, host)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18)
     on conflict (show_id) do update set title = $3, about = $4, starts_at = $5, ends_at = $6, time_zone = $7,
         is_online = $8, place = $9, join_url = $10, places = $11, audience = $12, state = $13, sequence = $14,
-        poster_id = $15, is_live = $16, recording_days = $17, version = s.version + 1, changed_at = now()
+        poster_id = $15, is_live = $16, recording_days = $17, host = $18, version = s.version + 1, changed_at = now()
     where s.course_id = $2 returning *)"};
 
 constexpr db::statement upsert_ticket_type{"tickets.save_kind", R"(
@@ -108,7 +108,7 @@ show store_show(db::transaction& tx, const show& before, const show& s)
     const auto after = db::read<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.about,
         s.starts_at, s.ends_at, s.time_zone, s.is_online, s.place, s.join_url, s.places, s.audience, s.state,
         before.sequence + (requires_notification(before, s) ? 1 : 0), s.poster_id, s.is_live,
-        s.recording_days)[0]);
+        s.recording_days, s.host)[0]);
     publish_show_change(tx, before, after);
     return after;
 }

@@ -2,8 +2,6 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/request_error.hpp"
-#include "coursegate/site/time_input.hpp"
-#include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::box_office {
 namespace {
@@ -14,6 +12,9 @@ constexpr db::statement lock_show_by_id{
     "tickets.lock_show_by_id", "select * from tickets.shows where show_id = $1 for no key update"};
 constexpr db::statement select_ticket_types_of_show{"tickets.select_kinds_of_show",
     "select * from tickets.kinds where show_id = $1 and not is_pass order by number"};
+constexpr db::statement select_organizer{"tickets.select_organizer", R"(
+    select coalesce((select p.seller from tickets.kinds k join billing.v_listed_products p on p.item_id = k.kind_id
+        where k.show_id = $1 and p.seller <> '' limit 1), (select name from catalog.v_school), '') as name)"};
 constexpr db::statement select_channels_of_show{"tickets.select_channels_of_show",
     "select coalesce(string_agg(title, ', ' order by title), '') as titles from telegram.v_show_channels where show_id = $1"};
 
@@ -58,17 +59,9 @@ std::string load_channel_titles(db::transaction& tx, const base::uuid& show_id)
     return db::get<std::string>(tx.exec(select_channels_of_show, show_id)[0], "titles");
 }
 
-formatted_start_time format_start_time(const show& s, const texts::catalogue& translations,
-    const texts::user_locale& reader, base::time_point now)
+std::string load_organizer(db::transaction& tx, const base::uuid& show_id)
 {
-    const texts::localizer there(translations, {reader.language, s.time_zone}, now);
-    auto local = there.format_time(s.starts_at);
-    if (s.time_zone != "UTC") // format_time() names UTC by itself
-        local += " (" + site::format_time_zone(there, s.time_zone, s.starts_at) + ")";
-    if (reader.time_zone.empty() || reader.time_zone == "UTC" ||
-        site::offset_of_zone(reader.time_zone, s.starts_at) == site::offset_of_zone(s.time_zone, s.starts_at))
-        return {local, {}};
-    return {texts::localizer(translations, reader, now).format_time(s.starts_at), local};
+    return db::get<std::string>(tx.exec(select_organizer, show_id)[0], "name");
 }
 
 } // namespace coursegate::box_office

@@ -17,7 +17,7 @@ namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(show, (),
     (show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url,
-        places, audience, state, sequence, version, changed_at, poster_id, is_live, recording_days))
+        places, audience, state, sequence, version, changed_at, poster_id, is_live, recording_days, host))
 BOOST_DESCRIBE_STRUCT(
     ticket_type, (), (kind_id, number, title, currency, amount, places, is_on, admits_to, recording_days))
 
@@ -39,15 +39,7 @@ std::vector<ticket_type> list_ticket_types(db::transaction& tx, const base::uuid
 // The titles of the Telegram channels and groups that come with the show, with commas; empty if there are none.
 std::string load_channel_titles(db::transaction& tx, const base::uuid& show_id);
 
-struct formatted_start_time
-{
-    // "5 January at 19:00" in the reader's time zone. If that is unknown, in the show's time zone, with its name.
-    std::string own;
-    // "5 January at 17:00 (Berlin, UTC+1)"; empty if `own` is in the show's time zone.
-    std::string local;
-};
-// When the show begins. With `now` = {} the text has the whole date, and never "today".
-formatted_start_time format_start_time(const show& s, const texts::catalogue& translations,
-    const texts::user_locale& reader, base::time_point now = base::now());
+// Who is responsible for the show: its seller, or else the school. Empty if neither has a name.
+std::string load_organizer(db::transaction& tx, const base::uuid& show_id);
 
 } // namespace coursegate::box_office

@@ -40,7 +40,7 @@ std::pair<std::string, std::string> submission_status_message(const site::page_t
     case task_state::waiting:
         return {tr.text(say("Sent")),
             t.due_at ? tr.text(say("The review is due by {when}. We will notify you when it is ready."),
-                           {{"when", tr.format_time(*t.due_at)}})
+                           {{"when", tr.format_event_time(*t.due_at)}})
                      : tr.text(say("We will notify you when the review is ready."))};
     case task_state::leased:
         return {tr.text(say("In review")), tr.text(say("We will notify you when the review is ready."))};
@@ -72,6 +72,7 @@ async_response render_submission(const context& ctx, const visitor& who, base::u
         {"can_cancel", t->state == task_state::waiting},
         {"reply_path",
             t->state == task_state::done ? path_of_reply(t->package_id, t->task_id) : std::string()},
+        {"course_id", t->course_id}, {"lesson_id", t->lesson_id.value_or(0)},
         {"earlier_path", t->reply_to ? path_of_own_task(*t->reply_to) : std::string()},
         {"lesson_path", t->lesson_id ? path_of_lesson(t->course_id, *t->lesson_id) : std::string()},
         {"cancel_path", path_of_packages() + "/" + base::to_string(t->task_id) + "/cancel"}};

@@ -5,7 +5,6 @@
 #include "coursegate/site/markdown_message.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/texts/localizer.hpp"
-#include "coursegate/texts/time_zone_names.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -122,12 +121,8 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
     out.push_back({"title", sanitize_line(f.title, max_value_length), f.has_subject()});
     out.push_back({"course", sanitize_line(f.course, max_value_length)});
     if (f.starts_at) {
-        const auto local =
-            *f.starts_at + std::chrono::minutes(texts::offset_of_zone(f.time_zone, *f.starts_at));
-        const auto clock = base::to_iso8601(local).substr(11, 5);
         out.push_back({"date", v.format_day(*f.starts_at), true});
-        out.push_back(
-            {"time", clock + " (" + texts::format_time_zone(v, f.time_zone, *f.starts_at) + ")", true});
+        out.push_back({"time", v.format_clock(*f.starts_at), true});
         out.push_back(
             {"place", f.is_online ? v.text(say("Online")) : sanitize_line(f.place, max_value_length)});
     }

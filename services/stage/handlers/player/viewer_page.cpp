@@ -13,7 +13,6 @@
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/request_reader.hpp"
-#include "coursegate/site/time_zones.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -28,23 +27,12 @@ std::int64_t epoch_milliseconds(base::time_point t)
     return t.time_since_epoch() / std::chrono::milliseconds(1);
 }
 
-// Falls back to the show's time zone if the viewer's is unknown.
-std::string format_start_time(const context& ctx, const stream& s, const visitor& who)
-{
-    if (who.time_zone.empty() || who.time_zone == "UTC")
-        for (const auto& city : site::cities())
-            if (city.time_zone == s.time_zone) {
-                const texts::localizer there(ctx.pages.translations(), {who.language, s.time_zone});
-                return there.format_time(s.starts_at) + " (" + there.text(city.name) + ")";
-            }
-    return site::page_translator(ctx.pages, who).format_time(s.starts_at);
-}
-
 nlohmann::json stream_header_view(const context& ctx, const stream& s, const visitor& who)
 {
     const bool is_on = s.state == "live" || s.state == "away";
     return {{"show_id", base::to_string(s.show_id)}, {"title", s.title}, {"path", s.viewer_page_path()},
-        {"show_path", s.show_page_path()}, {"when", format_start_time(ctx, s, who)},
+        {"show_path", s.show_page_path()},
+        {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, {s.time_zone})},
         {"poster", s.poster_path.value_or("")}, {"is_waiting", !is_on && !s.is_over()}, {"is_on", is_on},
         {"is_over", s.is_over()}, {"is_cancelled", s.is_cancelled}};
 }
@@ -96,11 +84,19 @@ async::task<http::response> viewer_page(const context& ctx, http::request& reque
 // "Live now" leads straight to the stream if the user has only one.
 async::task<http::response> live_now_page(const context& ctx, http::request&, const visitor& who)
 {
-    auto read = [&](db::transaction& tx) { return list_viewer_streams(tx, who.user_id); };
-    const auto streams = co_await ctx.db.read_once(read);
-    if (streams.size() == 1)
+    std::vector<viewer_recording> recordings;
+    auto read = [&](db::transaction& tx) {
+        recordings = list_viewer_recordings(tx, who.user_id);
+        return list_viewer_streams(tx, who.user_id);
+    };
+    const auto streams = co_await ctx.db.snapshot(read);
+    if (streams.size() == 1 && recordings.empty())
         co_return http::response::redirect(streams.front().viewer_page_path());
-    nlohmann::json data{{"none", streams.empty()}};
+    nlohmann::json data{{"none", streams.empty() && recordings.empty()}};
+    const site::page_translator tr(ctx.pages, who);
+    for (const auto& r : recordings)
+        data["recordings"].push_back(
+            {{"title", r.title}, {"path", r.path}, {"when", tr.format_expiry(r.until, {r.time_zone})}});
     for (const auto& s : streams)
         data["streams"].push_back(stream_header_view(ctx, s, who));
     co_return to_response(ctx.pages.render_content("live_list", data, reader_of(who)));

@@ -87,7 +87,7 @@ nlohmann::json recording_page_data(
     data["is"][r.state] = true;
     data["why"][r.problem.value_or("none")] = true;
     if (r.watched_until && *r.watched_until > tr.now())
-        data["watched_until"] = tr.format_time(*r.watched_until);
+        data["watched_until"] = tr.format_event_time(*r.watched_until);
     if (r.delete_at) {
         data["delete_at"] = tr.format_day(*r.delete_at);
         const auto longer = tr.now() + std::chrono::days(retention_extension_days);
@@ -234,8 +234,9 @@ void add_recording_data(
     data["recording"] = {{"file", is_ready ? "recording/index.m3u8" : ""},
         {"is_coming", own.state == "coming"}, {"has_ended", own.state == "ended"},
         {"is_not_included", own.state == "not_included"}, {"is_missing", own.state == "none" && s.is_over()},
-        {"until", is_ready && own.until ? site::page_translator(ctx.pages, who).format_time(*own.until)
-                                        : std::string()}};
+        {"until", is_ready && own.until
+                      ? site::page_translator(ctx.pages, who).format_event_time(*own.until, {s.time_zone})
+                      : std::string()}};
 }
 
 void add_disk_space_data(

@@ -133,7 +133,8 @@ async::task<http::response> render_channel_details(
         }
         for (const auto& s : shows_for_channel(tx, c))
             data["shows"].push_back({{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
-                {"when", tr.format_time(s.starts_at)}, {"is_ticked", s.is_ticked}});
+                {"when", tr.format_event_time(s.starts_at, {s.time_zone, !s.is_online})},
+                {"is_ticked", s.is_ticked}});
         data["has_shows"] = data.contains("shows");
         data["is_in_product"] = is_channel_on_sale(tx, id);
         return data;

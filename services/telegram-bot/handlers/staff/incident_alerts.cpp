@@ -55,7 +55,7 @@ message incident_message(
 {
     message out;
     out.html = "🚨 <b>" + escape_truncated(title_of(f), 120) + "</b>\n" + translate(v, f.sentence()) + "\n" +
-               v.text(say("Since {when}."), {{"when", v.format_time(i.began_at)}});
+               v.text(say("Since {when}."), {{"when", v.with_full_dates().format_event_time(i.began_at)}});
     if (const auto extent = translate(v, f.impact()); !extent.empty())
         out.html += " " + extent;
     if (const auto why = translate(v, f.explanation()); !why.empty())

@@ -3,6 +3,7 @@
 #include "domain/errors.hpp"
 #include "domain/sign_in/session.hpp"
 #include "domain/user.hpp"
+#include "handlers/middleware/browser_time_zone.hpp"
 #include "handlers/middleware/error_pages.hpp"
 #include "handlers/middleware/request_session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
@@ -103,9 +104,10 @@ async::task<http::response> authorize_and_render(gateway& g, http::request& requ
 async::task<std::optional<visitor>> load_signed_in_visitor(gateway& g, const http::request& request)
 {
     auto session = co_await authenticate_session(g, session_token_of(request));
-    if (session && challenge_for_page(session->who.auth) == auth_challenge::none)
-        co_return std::move(session->who);
-    co_return std::nullopt;
+    if (!session || challenge_for_page(session->who.auth) != auth_challenge::none)
+        co_return std::nullopt;
+    session->who.path = request.path;
+    co_return std::move(session->who);
 }
 
 // The page sets its own Cache-Control, except for signed-in people. If the session can't be looked up, no
@@ -122,6 +124,7 @@ async::task<http::response> serve_public_page(gateway& g, http::request& request
     if (!who) {
         visitor anonymous;
         anonymous.language = reader_of(request).language;
+        anonymous.time_zone = browser_time_zone(request);
         const user_limits::work open_page = [&] { return u(g, request, anonymous); };
         co_return co_await g.user_limits.run_for_anonymous(u.daemon(), caller_network(request), open_page);
     }
@@ -144,6 +147,7 @@ async::task<http::response> serve_page(
         if (!session)
             co_return redirect_to_login(request);
         session->who.route_needs = of.needs;
+        session->who.path = request.path;
         seen_by = reader_of(session->who);
         add_caller_to_log(request, audit_user_name(session->who.user_id));
         if (!of.admits(session->who))

@@ -4,6 +4,7 @@
 #include "handlers/help/help_template_data.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/api_auth.hpp"
+#include "handlers/middleware/browser_time_zone.hpp"
 #include "handlers/middleware/error_pages.hpp"
 #include "handlers/middleware/legacy_errors.hpp"
 #include "handlers/middleware/page_auth.hpp"
@@ -13,6 +14,7 @@
 #include "handlers/middleware/step_up_auth.hpp"
 #include "handlers/middleware/tracking_source.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
+#include "handlers/proxy/fragments.hpp"
 #include "handlers/proxy/upstream_client.hpp"
 #include "handlers/proxy/upstream_request.hpp"
 #include "handlers/proxy/upstream_response.hpp"
@@ -75,6 +77,8 @@ async::task<upstream_response> call_upstream_or_error(
     upstream_response out;
     try {
         out = co_await call_upstream(g, request, who, to);
+        if (out.part)
+            co_await expand_includes(g, request, who, to.client, *out.part);
     }
     catch (const upstream_error& no) {
         request.log.error("no valid response from the upstream service",
@@ -142,7 +146,8 @@ async::task<http::response> proxy_page(
         with_tracking_source(request.path, request); // where to return after a change of language
     around["follows"] =
         response.part->body.find(" data-from=\"") != std::string::npos; // live_updates.js keeps it up to date
-    around["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos; // by copy.js
+    around["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
+    around["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
     if (is_shop_fragment(*response.part))
         around["shop_player"] = origin_of(g.urls.player);
     auto out = g.pages.wrap_in_layout(
@@ -154,28 +159,13 @@ async::task<http::response> proxy_page(
     co_return apply_route_policies(g, to.route, std::move(out));
 }
 
-// Asks a daemon for a fragment that a page of web-gateway includes.
-async::task<upstream_response> fetch_fragment(gateway& g, http::request& request, const visitor& who,
-    upstream_client& all, const upstream_daemon& daemon, std::string target)
-{
-    site::caller by;
-    by.who = who;
-    by.address = request.remote_address;
-    by.request_id = request.request_id;
-    http::client_request onward;
-    onward.method = "GET";
-    onward.url = std::move(target);
-    auto body_hash = base::sha256(onward.body);
-    auto response = co_await all.send(daemon, std::move(onward), by, std::move(body_hash));
-    co_return co_await read_upstream_response(g, std::move(response), by.who);
-}
-
 // Sets `shelf` if the shop has something for the front page. Returns the rest of the shop's response.
 async::task<http::response> fetch_storefront(
     gateway& g, http::request& request, const upstream_route& shop, std::optional<site::page_part>& shelf)
 {
     visitor anonymous;
     anonymous.language = reader_of(request).language;
+    anonymous.time_zone = browser_time_zone(request);
     auto taken = co_await fetch_fragment(
         g, request, anonymous, shop.client, shop.daemon, shop.route.path + "?front=1");
     if (taken.rest.status == 200)

@@ -15,6 +15,13 @@ struct user_locale
     std::string time_zone = "UTC"; // IANA name; an unknown zone counts as UTC and is labelled so
 };
 
+// Decides whose clock the times of an event follow.
+struct event_zone
+{
+    std::string time_zone = "UTC"; // the venue's, or the organiser's for an online event
+    bool is_in_person = false;
+};
+
 // A time within the last day of what ends at `end`. An end that was given as a day is the midnight after that day.
 inline base::time_point within_last_day(base::time_point end)
 {
@@ -44,21 +51,34 @@ public:
     }
     std::string number(std::int64_t n) const { return format_integer(n, locale_.language); }
 
-    // "5 January at 14:03", "today at 14:03", "yesterday at 14:03". The current year is left out.
+    // For what is read later, such as notifications, PDFs and link previews: a copy that writes the whole date, and
+    // never "today".
+    localizer with_full_dates() const;
+
+    // An event or a deadline: "today at 19:00 (Moscow, UTC+3)". It is the venue's time for an in-person event. Otherwise
+    // it is the reader's time, or the organiser's when the reader's zone is unknown, which is stored as "UTC".
+    std::string format_event_time(base::time_point t, const event_zone& where = {}) const;
+    // A row of a log, in the reader's zone: "5 January at 14:03", "today at 14:03". The current year is left out.
     std::string format_time(base::time_point t) const;
+    // "19:00 (Moscow, UTC+3)", "16:00 UTC"
+    std::string format_clock(base::time_point t) const;
     // "5 January 2027"
     std::string format_day(base::time_point t) const;
     // The last day of what ends at `end`: "31 January 2027" for the midnight after it.
     std::string format_last_day(base::time_point end) const { return format_day(within_last_day(end)); }
-    // format_last_day() of an end at the user's midnight, format_time() of any other end.
-    std::string format_expiry(base::time_point end) const;
+    // format_last_day() of an end at the user's midnight, format_event_time() of any other end.
+    std::string format_expiry(base::time_point end, const event_zone& where = {}) const;
     // "just now", "3 minutes ago"; after an hour, the same as format_time().
     std::string time_ago(base::time_point t) const;
 
 private:
+    localizer in_zone_for(const event_zone& where) const;
+    std::string prepend_date(base::time_point t, const std::string& time) const;
+
     const catalogue& all_;
     user_locale locale_;
     base::time_point now_;
+    bool has_full_dates_ = false;
 };
 
 } // namespace coursegate::texts

@@ -100,7 +100,7 @@ std::string format_publish_time(const update_context& t, const post_preview& pre
     const auto at = base::parse_iso8601(preview.string_field("send_at")).value();
     return at <= t.tr.now()
                ? translate_html(t.tr, say("Publish time: now"))
-               : translate_html(t.tr, say("Publish time: {when}"), {{"when", t.tr.format_time(at)}});
+               : translate_html(t.tr, say("Publish time: {when}"), {{"when", t.tr.format_event_time(at)}});
 }
 
 // The post's channels, time and warnings, and the buttons.
@@ -222,7 +222,7 @@ async::task<response> show_pending_posts(
                           : bold_title_html(t.tr.text(say("Posts awaiting approval")))};
     for (auto i = here.from; i < here.to; ++i) {
         const auto name = std::to_string(i + 1) + ". " + all[i].title;
-        m.html += "\n" + title_html(name) + " · " + escape_html(t.tr.format_time(all[i].send_at));
+        m.html += "\n" + title_html(name) + " · " + escape_html(t.tr.format_event_time(all[i].send_at));
         m.rows.push_back({callback_button(name, "staff_post_" + encode_short_uuid(all[i].post_id))});
     }
     m.rows.push_back(pagination_row(t.tr, here, "staff_posts_", std::string(back_to_admin)));
