@@ -225,7 +225,7 @@ paths:
                             path: {type: string, description: The site path for the action.}
                         progress: {type: string, description: Empty while the course has no lessons.}
                         passed: {type: integer, minimum: 0}
-                        passable: {type: integer, minimum: 0, description: Lessons that have tasks.}
+                        passable: {type: integer, minimum: 0, description: "Lessons that have tasks. Without a Stepik enrollment, lessons that have videos, and `passed` counts the watched ones."}
                         open: {type: integer, minimum: 0, description: Lessons whose videos are unlocked.}
                         modules:
                           type: array
@@ -338,6 +338,7 @@ paths:
                     properties:
                       course_title: {type: string}
                       module_title: {type: string}
+                      description: {type: string, description: Markdown. Empty until the lesson is unlocked.}
                       facts:
                         type: array
                         description: Supporting details, in the user's language.
@@ -2736,6 +2737,47 @@ paths:
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/courses/{course_id}/lessons/{lesson_id}/description:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+      - {name: lesson_id, in: path, required: true, schema: {$ref: '#/components/schemas/StepikId'}}
+    get:
+      tags: [courses]
+      operationId: getLessonDescription
+      x-scope: read
+      summary: Get the description of a lesson
+      responses: &lesson_description_responses
+        '200':
+          description: The stored description.
+          content: &lesson_description
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [description]
+                properties:
+                  description: {type: string, maxLength: 2000, description: Markdown. Empty if there is none.}
+              example: {description: 'Download the [slides](https://example.org/loops.pdf).'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    put:
+      tags: [courses]
+      operationId: putLessonDescription
+      x-scope: courses
+      summary: Set the description of a lesson
+      description: It appears below the video, only for those who can watch it.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content: *lesson_description
+      responses: *lesson_description_responses
+
   /v1/courses/{course_id}/free-lessons:
     parameters:
       - $ref: '#/components/parameters/CourseId'
@@ -3426,6 +3468,7 @@ paths:
                 text: {$ref: '#/components/schemas/TypedText'}
                 question_id: {type: string, format: uuid, description: Your existing request that this message continues.}
                 course_id: {type: integer, format: int64, description: "For a new request. If omitted, the request goes to the school."}
+                lesson_id: {type: integer, format: int64, description: A lesson of that course. Only its students may name one.}
             example: {course_id: 247644, text: 'Is there a certificate?'}
       responses:
         '201':
@@ -3465,6 +3508,7 @@ paths:
                 text: {$ref: '#/components/schemas/TypedText'}
                 question_id: {type: string, format: uuid, description: Your existing request that this message continues.}
                 course_id: {type: integer, format: int64, description: "For a new request. If omitted, the request goes to the school."}
+                lesson_id: {type: integer, format: int64, description: A lesson of that course. Only its students may name one.}
                 bot: {type: string, maxLength: 64, description: The name of the bot that delivers the reply.}
                 telegram_id: {type: integer, format: int64, minimum: 1}
                 username: {type: string, maxLength: 64}
@@ -4892,9 +4936,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [course_id, enrolled, active, lessons, days]
+                required: [course_id, students, enrolled, active, lessons, days]
                 properties:
                   course_id: {$ref: '#/components/schemas/StepikId'}
+                  students: {type: integer, minimum: 0, description: "Enrolled on Stepik, or entitled to the whole course."}
                   enrolled: {type: integer, minimum: 0}
                   active: {type: integer, minimum: 0, description: Seen on Stepik within seven days.}
                   lessons:
@@ -4921,6 +4966,7 @@ paths:
                         grants: {type: integer, minimum: 0}
               example:
                 course_id: 247644
+                students: 1250
                 enrolled: 1204
                 active: 310
                 lessons:
@@ -5436,6 +5482,10 @@ components:
       properties:
         by_email: {type: boolean}
         by_telegram: {type: boolean}
+        topics:
+          type: object
+          additionalProperties: {type: boolean}
+          description: Whether each topic is on, such as `lessons`, `expiry` and `news`. Modules add topics. Omitted ones stay.
         quiet_from: {$ref: '#/components/schemas/Clock'}
         quiet_to: {$ref: '#/components/schemas/Clock'}
     Clock: {type: string, nullable: true, pattern: '^[0-2][0-9]:[0-5][0-9]$', description: In the user's time zone.}
@@ -5572,6 +5622,9 @@ components:
         asker: {type: string, description: "The name, falling back to the Telegram username and then the email address."}
         course_id: {type: integer, format: int64, nullable: true, description: 'Null: a question to the school.'}
         course: {type: string, description: The title.}
+        lesson_id: {type: integer, format: int64, nullable: true, description: The lesson at which the question was asked.}
+        lesson: {type: string, description: Its title.}
+        homework_number: {type: integer, format: int64, nullable: true, description: The submission that the requester names.}
         in_bot: {type: boolean, description: The answer goes to the bot's chat.}
         waits_since: {$ref: '#/components/schemas/MaybeTime'}
         is_student: {type: boolean, description: The requester is enrolled in the course or has an unlocked video in it.}

@@ -214,7 +214,7 @@ std::string read_own_view(const object_reader& m, const char* member, const slic
 
 void read_navigation(const object_reader& m, slice& out)
 {
-    m.reject_unknown({"path", "title", "for", "icon", "place", "only_with", "only_for"});
+    m.reject_unknown({"path", "title", "for", "icon", "place", "only_with"});
     navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m), {}};
     if (m.has("icon"))
         one.icon = m.text("icon", icon_form);
@@ -224,13 +224,6 @@ void read_navigation(const object_reader& m, slice& out)
         one.only_with = m.text("only_with", name_form);
         if (one.place != menu_location::menu && one.place != menu_location::health)
             m.throw_invalid("only_with", "is allowed only on entries whose place is 'menu' or 'health'");
-    }
-    if (m.has("only_for")) {
-        one.only_for = read_own_view(m, "only_for", out);
-        if (one.open_to != audience::students)
-            m.throw_invalid("only_for", "is allowed only on entries for 'students'");
-        out.extensions.push_back(
-            {out.service, one.only_for, "accounts.v_student_pages", {{"path", one.path}}});
     }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
@@ -449,7 +442,7 @@ slice read_slice(
     m.reject_unknown({"service", "kind", "summary", "requires", "schemas", "reads", "append_only",
         "disposable", "in_use", "boxes", "extension_points", "extends", "integrations", "publishes", "works",
         "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "speaks_for", "calls",
-        "audits", "audit_labels", "fault_kinds", "today_lines"});
+        "audits", "audit_labels", "fault_kinds", "today_lines", "notification_topics"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -473,6 +466,10 @@ slice read_slice(
     m.for_each_object("scopes", [&](const object_reader& s) { out.scopes.push_back(read_scope(s)); });
     m.for_each_object(
         "today_lines", [&](const object_reader& l) { out.today_lines.push_back(read_today_line(l)); });
+    m.for_each_object("notification_topics", [&](const object_reader& t) {
+        t.reject_unknown({"name", "title"});
+        out.topics.push_back({t.text("name", name_form), t.text("title", title_form)});
+    });
     out.redrives = m.flag("redrives");
     out.extra_connections = m.number("extra_connections", 0);
     return out;
@@ -491,6 +488,8 @@ void link_slices(std::vector<slice>& all)
             known.claim_unique_name(s, "schema", schema);
         for (const auto& point : s.extension_points)
             known.claim_unique_name(s, "extension point", point.view);
+        for (const auto& topic : s.topics)
+            known.claim_unique_name(s, "notification topic", topic.name);
         for (const auto& scope : s.scopes)
             known.claim_unique_name(s, "scope", scope.name);
         for (const auto& subject : s.audits)

@@ -89,6 +89,7 @@ events::envelope renewal_reminder_notification(
         is_on_sale ? say("You have access until {ends}. If you renew now, you keep your remaining days.")
                    : say("You have access until {ends}."),
         {{"title", o.title}});
+    n.topic = events::topics::expiry;
     n.times = {{"ends", o.ends_at.value()}};
     n.until = o.ends_at;
     if (is_on_sale)

@@ -164,6 +164,7 @@ void decline_refund(
     events::notice_wanted n(events::sender::reply(), o.user_id, "order/" + id + "/refund-declined",
         say("The seller declined the refund request"), say("“{title}”, order {number}"),
         {{"title", o.title}, {"number", std::to_string(o.number)}});
+    n.topic = events::topics::purchases;
     n.set_link("/purchases/" + id, say("View order"));
     if (!is_buyer_deleted(tx, o.user_id))
         outbox::add(tx, "billing", n, site::cause_of(by));

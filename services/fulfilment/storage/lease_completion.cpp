@@ -52,6 +52,7 @@ events::notice_wanted task_notification(const locked_task& t, const lease_end& e
 {
     events::notice_wanted out(events::sender::reply(), t.user_id,
         "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
+    out.topic = "homework";
     if (!e.message.empty())
         out.values.emplace(place, truncate_text(e.message, max_quote_length));
     out.set_link(path_of_own_task(t.task_id), say("View"));

@@ -37,12 +37,16 @@ struct admission
 {
     std::string dropped; // why the notification must not go out; empty: it may
     std::optional<base::uuid>
-        token{}; // for the link that blocks the senders; nullopt: the notification has no link
+        token{};             // for the link that blocks the senders; nullopt: the notification has no link
+    bool is_student = false; // of the senders; set beside a token
 };
 admission check_sender_limits(db::transaction& tx, const unsolicited_notification& n);
 
 // Returns nullopt if no limit applies: the notification names no course, is a reply, or goes to the course's staff.
 std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notice_wanted& n);
+
+// The token that blocks the senders of an unsolicited notice_wanted; nullopt for any other notification.
+std::optional<base::uuid> find_block_token(db::transaction& tx, const base::uuid& notification_id);
 
 // Whether the user has blocked the course or one of its authors.
 bool has_blocked_course(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id);

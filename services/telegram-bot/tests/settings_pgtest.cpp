@@ -25,7 +25,7 @@ TEST_CASE("/lang changes the account's language, and is answered in it", "[teleg
     CHECK(s.calls.empty());
 
     CHECK(render_as_text(s.press_button("lang_uk")) ==
-          "Готово: далі українською.\n\n🌍 Якою мовою мені говорити?\n"
+          "Готово: далі українською.\n\n🌍 Виберіть мову.\n"
           "[Русский](lang_ru)[✓ Українська](lang_uk)[English](lang_en)");
     REQUIRE(s.calls.size() == 1);
     CHECK(s.calls[0].what == "PATCH /v1/me");
@@ -55,6 +55,7 @@ TEST_CASE("/notify shows and changes the notification settings", "[telegram]")
           "notifications are off or cannot be delivered.\n"
           "\n"
           "Quiet hours: 22:00 to 08:00 (Kyiv). Notifications are delayed until 08:00.\n"
+          "[🔔 What to notify me about](notify_topic)\n"
           "[💬 Telegram: on](notify_telegram_0)\n"
           "[✉️ Email: off](notify_email_1)\n"
           "[✓ 🌙 22:00–08:00](notify_quiet_22)[🌙 23:00–07:00](notify_quiet_23)\n"
@@ -71,6 +72,12 @@ TEST_CASE("/notify shows and changes the notification settings", "[telegram]")
         R"({"by_telegram": true, "by_email": false, "quiet_from": null, "quiet_to": null})"));
     CHECK_THAT(render_as_text(s.press_button("notify_quiet_none")), Contains("[✓ No quiet hours]"));
     CHECK(s.calls.back().body == R"({"notices":{"quiet_from":null,"quiet_to":null}})");
+
+    s.responses.push_back(account_response(R"({"topics": {"streams": false, "events": true}})"));
+    CHECK_THAT(render_as_text(s.press_button("notify_topic_0_streams")),
+        Contains("[🔕 Live streams and recordings](notify_topic_1_streams)") &&
+            Contains("[✅ Event reminders](notify_topic_0_events)"));
+    CHECK(s.calls.back().body == R"({"notices":{"topics":{"streams":false}}})");
 }
 
 TEST_CASE("enabling quiet hours without a time zone prompts for one", "[telegram]")
@@ -108,7 +115,7 @@ TEST_CASE(
           "🔕 Telegram notifications are off. Email notifications are still on.\n"
           "[✉️ Turn off emails too](notify_email_0)\n"
           "[🔔 Turn notifications back on](notify_telegram_1)\n"
-          "[← My courses](courses)");
+          "[← Home](courses)");
     CHECK(s.calls.back().body == R"({"notices":{"by_telegram":false}})");
 
     s.responses.push_back(account_response(R"({"by_telegram": false, "by_email": false})"));

@@ -57,7 +57,8 @@ TEST_CASE("users edit their notification settings, and other slices read them")
             c.anna + "'");
     };
     CHECK(published() == "t t UTC");
-    const fields quiet{{"csrf", csrf}, {"by_email", "on"}, {"quiet_from", "22:00"}, {"quiet_to", "07:30"}};
+    const fields quiet{{"csrf", csrf}, {"by_email", "on"}, {"topic_news", "on"}, {"quiet_from", "22:00"},
+        {"quiet_to", "07:30"}};
     CHECK(c.b.post("/profile/notices", quiet).status == 303);
     CHECK(published() == "f t 22:00:00 07:30:00 UTC");
     CHECK(c.g.last_audit().at("/what") == "user.notices");
@@ -66,6 +67,8 @@ TEST_CASE("users edit their notification settings, and other slices read them")
     CHECK(page.contains("name=\"by_email\" checked"));
     CHECK_FALSE(page.contains("name=\"by_telegram\" checked"));
     CHECK(page.contains("value=\"22:00\""));
+    CHECK(page.contains("name=\"topic_news\" checked"));
+    CHECK(page.contains("name=\"topic_lessons\">"));
 
     const auto before = c.g.database_snapshot();
     for (const auto& [from, to] : fields{{"22:00", ""}, {"", "07:00"}, {"24:00", "07:00"}, {"22:60", "07:00"},
@@ -122,6 +125,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK(all.size("/progress") == 3);
     CHECK(all.size("/grants") == 2);
     CHECK(all.size("/requests") == 1);
+    CHECK(all.at("/notices/muted_topics") == "[]");
     CHECK(all.at("/notices/by_email") == "true");
     CHECK(all.pluck("/audit", "what") ==
           std::vector<std::string>{"user.create", "session.start", "role.give", "grant.grant"});
@@ -145,12 +149,17 @@ TEST_CASE("the profile API offers the same actions as the profile pages")
     REQUIRE(me.status == 200);
     CHECK(me.at("/email") == "anna@example.org");
     CHECK(me.pluck("/identities", "account") == std::vector<std::string>{"anna@example.net", "900"});
-    CHECK(me.at("/notices") == R"({"by_email":true,"by_telegram":true,"quiet_from":null,"quiet_to":null})");
+    CHECK(
+        me.at("/notices") ==
+        R"({"by_email":true,"by_telegram":true,"quiet_from":null,"quiet_to":null,"topics":{)"
+        R"("certificates":true,"events":true,"expiry":true,"homework":true,"lessons":true,"news":true,"streams":true}})");
     CHECK(me.size("/api_keys") == 1);
     CHECK(c.b.get("/v1/me").text == me.text);
 
     const auto changed = c.call_with_key(key, "PATCH", "/v1/me",
-        R"({"last_name": "K", "time_zone": "Europe/Kyiv", "notices": {"quiet_from": "22:00", "quiet_to": "07:30"}})");
+        R"({"last_name": "K", "time_zone": "Europe/Kyiv", "notices": {"quiet_from": "22:00", "quiet_to": "07:30", "topics": {"news": false}}})");
+    CHECK(changed.at("/notices/topics/news") == "false");
+    CHECK(changed.at("/notices/topics/lessons") == "true");
     CHECK(changed.at("/first_name") == "Anna"); // what is left out stays
     CHECK(changed.at("/last_name") == "K");
     CHECK(changed.at("/notices/by_email") == "true");
@@ -171,6 +180,8 @@ TEST_CASE("the profile API offers the same actions as the profile pages")
         {"posix/Europe/Kiev", "localtime", "/etc/localtime", "Europe", "zone.tab", ""})
         CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"time_zone": ")" + none + "\"}").status == 400);
     const auto before = c.g.database_snapshot();
+    CHECK(c.call_with_key(key, "PATCH", "/v1/me", R"({"notices": {"topics": {"purchases": false}}})")
+              .error_summary() == "400 unknown_field notices.topics.purchases");
     for (const auto& [params, field] : fields{{R"({"time_zone": "Nowhere/Land"})", "time_zone"},
              {R"({"locale": "fr"})", "locale"}, {R"({"notices": {"quiet_to": null}})", "quiet_from"},
              {R"({"notices": {"quiet_to": "22:00"}})", "quiet_from"}})

@@ -27,6 +27,7 @@ void notify_certificate_holder(db::transaction& tx, const design& d, const certi
     events::notice_wanted n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
         "certificate/" + base::to_string(c.certificate_id) + "/" + content.fact, content.heading,
         content.text, {{"title", c.newest ? c.newest->title : d.title}});
+    n.topic = "certificates";
     if (c.withdrawn_reason)
         n.values["reason"] = *c.withdrawn_reason;
     n.set_link(content.link, content.button);

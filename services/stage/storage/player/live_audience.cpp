@@ -22,6 +22,9 @@ constexpr db::statement select_is_hidden{"stage.select_is_hidden", R"(
 constexpr db::statement select_viewer_streams{"stage.select_streams_of_guest", R"(
     select s.* from stage.live_guests g join stage.live_shows() s using (show_id)
     where g.user_id = $1 and s.state <> 'over' order by s.starts_at, s.number)"};
+constexpr db::statement select_viewer_recordings{"stage.select_viewer_recordings", R"(
+    select title, path, time_zone, until from tickets.v_home_items
+    where user_id = $1 and kind = 'recording' order by since desc, path)"};
 constexpr db::statement call_reconcile_audience{
     "stage.call_reconcile_audience", "select stage.reconcile_audience()"};
 constexpr db::statement delete_live_guest{
@@ -66,6 +69,7 @@ bool notify_audience_batch(db::transaction& tx)
         events::notice_wanted n(events::sender::course_update(g.course_id, !g.is_unasked), g.user_id,
             "stream_began/" + id + "/" + base::to_iso8601(g.began_at), say("We are live: “{title}”"),
             say("The stream has started. Join now."), {{"title", g.title}});
+        n.topic = "streams";
         n.set_link("/live/" + id, say("Watch"));
         n.course_id = g.course_id;
         n.until = base::now() + std::chrono::minutes(30);
@@ -84,6 +88,11 @@ bool is_show_hidden_from(db::transaction& tx, const base::uuid& show_id, const b
 std::vector<stream> list_viewer_streams(db::transaction& tx, const base::uuid& user_id)
 {
     return db::read_all<stream>(tx.exec(select_viewer_streams, user_id));
+}
+
+std::vector<viewer_recording> list_viewer_recordings(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::read_all<viewer_recording>(tx.exec(select_viewer_recordings, user_id));
 }
 
 async::task<void> notify_live_audience(db::pool& db)

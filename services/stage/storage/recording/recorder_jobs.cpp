@@ -181,6 +181,8 @@ bool notify_recording_ready(db::transaction& tx)
             events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last, fact,
             heading, say("You can watch it until {ends}."), {{"title", s->title}});
         n.until = n.times["ends"] = db::get<base::time_point>(row, "until");
+        n.topic = "streams";
+        n.time_zone = s->time_zone;
         n.course_id = s->course_id;
         n.set_link(s->viewer_page_path(), say("Watch recording"));
         outbox::add(tx, "stage", n);

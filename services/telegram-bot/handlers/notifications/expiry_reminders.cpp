@@ -15,7 +15,7 @@ void send_expiry_reminder(
     if (!who.has_account || (quiet && quiet_until(*quiet, who.now)))
         return;
     const auto bot = channel_selector(tx, ctx, who, has_mail).channel_for(c.course_id, c.tried_telegram);
-    if (!bot)
+    if (!bot || who.has_muted(events::topics::expiry))
         return record_unreachable(tx, c);
     // An author can move the end again and again.
     const auto fact = "closing/" + std::to_string(c.course_id) + "/" + base::to_iso8601(c.closes_at);

@@ -178,9 +178,9 @@ std::optional<base::uuid> notify_next_student(
         return std::nullopt;
     taken = who->user_id;
     auto waiting = list_pending_unlocks(tx, who->user_id);
-    if (!who->has_account) // the account is gone
+    if (!who->has_account || who->has_muted(events::topics::lessons))
         for (const auto& o : std::exchange(waiting, {}))
-            drop_unlock(tx, who->user_id, o, "account not found");
+            drop_unlock(tx, who->user_id, o, who->has_account ? "topic is turned off" : "account not found");
     const auto quiet = quiet_hours_of(*who);
     const auto until = quiet ? quiet_until(*quiet, who->now) : std::nullopt;
     const bool more_wanted = send_requested_notifications(tx, ctx, *who, has_mail, until.has_value());

@@ -9,6 +9,7 @@
 #include "storage/student_account_lookup.hpp"
 
 #include "coursegate/site/time_zones.hpp"
+#include "coursegate/slices/notification_topics.hpp"
 
 #include <algorithm>
 #include <array>
@@ -45,7 +46,7 @@ message generic_error_message(const update_context& t)
 {
     message out;
     out.html = translate_html(t.tr, say("Something went wrong. Try again in a minute."));
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     return out;
 }
 
@@ -72,7 +73,7 @@ constexpr std::array<quiet_choice, 2> quiet_choices{{
     {"23", "23:00", "07:00"},
 }};
 
-// "notify_telegram_0", "notify_email_1", "notify_quiet_22", "notify_quiet_none": the data names the new
+// "notify_telegram_0", "notify_topic_0_news", "notify_quiet_22", "notify_quiet_none": the data names the new
 // value, not a toggle, so a double press is harmless. Returns null if the data names no setting.
 nlohmann::json parse_notification_setting(std::string_view data)
 {
@@ -81,6 +82,9 @@ nlohmann::json parse_notification_setting(std::string_view data)
     const auto how = args.string_at(2);
     if ((what == "telegram" || what == "email") && (how == "0" || how == "1"))
         return {{"by_" + what, how == "1"}};
+    for (const auto& topic : slices::notification_topics())
+        if (data == "notify_topic_" + how + "_" + topic.name)
+            return {{"topics", {{topic.name, how == "1"}}}};
     if (what == "quiet" && how == "none")
         return {{"quiet_from", nullptr}, {"quiet_to", nullptr}};
     if (what == "quiet")
@@ -125,6 +129,22 @@ std::string time_setting(const nlohmann::json& notifications, const char* name)
     return found == notifications.end() || found->is_null() ? std::string() : found->get<std::string>();
 }
 
+message topic_settings_message(const texts::localizer& v, const nlohmann::json& topics)
+{
+    message out;
+    out.html =
+        "🔔 <b>" + translate_html(v, say("What to notify me about")) + "</b>\n" +
+        translate_html(v,
+            say("Your choice applies to Telegram and email. Receipts, tickets and security alerts are always sent."));
+    for (const auto& topic : slices::notification_topics()) {
+        const bool is_on = topics.value(topic.name, true);
+        out.rows.push_back({callback_button((is_on ? "✅ " : "🔕 ") + v.text(topic.title),
+            (is_on ? "notify_topic_0_" : "notify_topic_1_") + topic.name)});
+    }
+    out.rows.push_back({callback_button("← " + v.text(say("Notifications")), "notify")});
+    return out;
+}
+
 // `account` as the gateway describes it.
 message notification_settings_message(const update_context& t, const nlohmann::json& account)
 {
@@ -153,6 +173,7 @@ message notification_settings_message(const update_context& t, const nlohmann::j
             t.tr.text(is_on ? say("{way}: on") : say("{way}: off"), {{"way", t.tr.text(msgid)}});
         return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_on ? "_0" : "_1"));
     };
+    out.rows.push_back({callback_button("🔔 " + t.tr.text(say("What to notify me about")), "notify_topic")});
     out.rows.push_back({toggle("💬", "Telegram", "telegram")});
     out.rows.push_back({toggle("✉️", say("Email"), "email")});
     auto& quiet = out.rows.emplace_back();
@@ -174,7 +195,7 @@ async::task<response> choose_language(bot_context& ctx, const update_context& t)
     const auto is_known = std::any_of(language_names.begin(), language_names.end(),
         [&](const language_name& l) { return l.code == requested; });
     if (!is_known)
-        co_return response::edit_or_send(t, language_picker_message(t.tr, {}));
+        co_return response(language_picker_message(t.tr, {})); // a new message, so that Profile stays
 
     texts::user_locale to;
     to.language = requested;
@@ -220,10 +241,15 @@ async::task<response> configure_notifications(bot_context& ctx, const update_con
         account = co_await update_account(ctx, t, "notices", requested);
     if (!account.is_ok())
         co_return response::edit_or_send(t, generic_error_message(t));
+    if (pressed.string_at(1) == "topic")
+        co_return response::edit_or_send(
+            t, topic_settings_message(t.tr, account.body.at("notices").at("topics")));
     // Every account starts with UTC, which is rarely the real zone, so ask for the zone.
     const bool is_quiet = requested.contains("quiet_from") && !requested["quiet_from"].is_null();
     if (is_quiet && account.body.value("time_zone", "") == "UTC")
         co_return response::edit_or_send(t, time_zone_picker_message(t.tr, "UTC"));
+    if (pressed.string_at(1) == "open") // a new message, so that Profile stays
+        co_return response(notification_settings_message(t, account.body));
     co_return response::edit_or_send(t, notification_settings_message(t, account.body));
 }
 
@@ -232,7 +258,7 @@ async::task<response> disable_notifications(bot_context& ctx, const update_conte
     message out;
     if (!t.account) {
         out.html = translate_html(t.tr, say("I only reply when you message me."));
-        out.rows.push_back({my_courses_button(t)});
+        out.rows.push_back({home_button(t)});
         co_return response::edit_or_send(t, std::move(out));
     }
     const auto off = parse_notification_setting("notify_telegram_0");
@@ -250,7 +276,7 @@ async::task<response> disable_notifications(bot_context& ctx, const update_conte
         out.rows.push_back({callback_button("✉️ " + t.tr.text(say("Turn off emails too")), "notify_email_0")});
     out.rows.push_back(
         {callback_button("🔔 " + t.tr.text(say("Turn notifications back on")), "notify_telegram_1")});
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     co_return response::edit_or_send(t, std::move(out));
 }
 

@@ -13,6 +13,9 @@
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
+#include "coursegate/slices/notification_topics.hpp"
+
+#include <map>
 
 namespace coursegate::web_gateway {
 
@@ -31,6 +34,7 @@ struct account_changes
     std::optional<bool> by_telegram{};
     std::optional<std::optional<std::string>> quiet_from{};
     std::optional<std::optional<std::string>> quiet_to{};
+    std::map<std::string, bool> topics{};
 };
 
 account_changes parse_account_changes(const http::request& request)
@@ -46,6 +50,12 @@ account_changes parse_account_changes(const http::request& request)
         out.by_telegram = notifications->optional_flag("by_telegram");
         out.quiet_from = notifications->nullable_text("quiet_from");
         out.quiet_to = notifications->nullable_text("quiet_to");
+        if (auto topics = notifications->optional_object("topics")) {
+            for (const auto& topic : slices::notification_topics())
+                if (const auto is_on = topics->optional_flag(topic.name.c_str()))
+                    out.topics[topic.name] = *is_on;
+            topics->reject_unread_fields();
+        }
         notifications->reject_unread_fields();
     }
     body.reject_unread_fields();
@@ -85,7 +95,10 @@ nlohmann::json load_account_json(db::transaction& tx, const base::uuid& user_id)
         throw account_deleted_error();
     auto out = json_of(*u);
     out["time_zone"] = p->time_zone;
-    out["notices"] = json_of(load_notification_settings(tx, user_id));
+    const auto notifications = load_notification_settings(tx, user_id);
+    out["notices"] = json_of(notifications);
+    for (const auto& topic : slices::notification_topics())
+        out["notices"]["topics"][topic.name] = !notifications.muted_topics.contains(topic.name);
     out["roles"] = json_of(roles_of(tx, user_id));
     out["identities"] = nlohmann::json::array();
     for (const auto& [provider, shown] : list_identities(tx, user_id)) {
@@ -141,6 +154,11 @@ async::task<http::response> update_my_account_route(gateway& g, http::request& r
         notifications.by_telegram = changes.by_telegram.value_or(notifications.by_telegram);
         notifications.quiet_from = changes.quiet_from.value_or(notifications.quiet_from);
         notifications.quiet_to = changes.quiet_to.value_or(notifications.quiet_to);
+        for (const auto& [topic, is_on] : changes.topics)
+            if (is_on)
+                notifications.muted_topics.erase(topic);
+            else
+                notifications.muted_topics.insert(topic);
         save_profile(tx, by, who.user_id, validate_settings(std::move(profile), now->time_zone));
         save_notification_settings(tx, by, who.user_id, validate_settings(std::move(notifications)));
         return json_response(200, load_account_json(tx, who.user_id));

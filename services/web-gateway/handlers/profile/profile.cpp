@@ -19,6 +19,7 @@
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/time_zones.hpp"
 #include "coursegate/site/validation.hpp"
+#include "coursegate/slices/notification_topics.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -96,6 +97,9 @@ nlohmann::json profile_json(
         zones.push_back(select_option_json(own_zone, own_zone, true));
     for (const auto& zone : time_zones())
         zones.push_back(select_option_json(zone, zone, zone == own_zone && !is_city));
+    for (const auto& topic : slices::notification_topics())
+        out["topics"].push_back({{"value", topic.name}, {"label", tr.text(topic.title)},
+            {"is_on", !f.notifications.muted_topics.contains(topic.name)}});
     out["by_email"] = f.notifications.by_email;
     out["wants_offers"] = f.notifications.wants_offers;
     out["by_telegram"] = f.notifications.by_telegram;
@@ -205,6 +209,9 @@ notification_settings parse_notification_form(const http::request& request)
     out.by_email = f.text_or("by_email", "") == "on";
     out.by_telegram = f.text_or("by_telegram", "") == "on";
     out.wants_offers = f.text_or("wants_offers", "") == "on";
+    for (const auto& topic : slices::notification_topics())
+        if (f.text_or(("topic_" + topic.name).c_str(), "") != "on")
+            out.muted_topics.insert(topic.name);
     const auto from = f.text("quiet_from");
     const auto to = f.text("quiet_to");
     f.reject_unread_fields();

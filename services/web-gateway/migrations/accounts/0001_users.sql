@@ -40,6 +40,7 @@ create table users (
         constraint users_time_zone_form check (time_zone ~ '^[A-Za-z0-9_+/-]{1,64}$'), -- an IANA name
     notice_telegram boolean not null default true,
     notice_email boolean not null default true,
+    muted_topics text[] not null default '{}', -- of notifications; slice.json declares them
     quiet_from time, -- in the person's own time zone; may end on the next day
     quiet_to time,
     deleted_at timestamptz, -- the row stays, without anything about the person
@@ -124,7 +125,7 @@ create view v_users as
 create view v_notice_settings as
     select id as user_id, case when email like '%.invalid' then '' else email end as email,
         case when telegram_proved_at is not null then telegram_id end as telegram_id, locale, time_zone,
-        notice_telegram as by_telegram, notice_email as by_email, quiet_from, quiet_to
+        notice_telegram as by_telegram, notice_email as by_email, quiet_from, quiet_to, muted_topics
     from users where deleted_at is null;
 
 -- For libs/courses: no address, name or code. A Telegram ID counts only once its owner has linked it.

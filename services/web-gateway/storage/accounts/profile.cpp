@@ -38,7 +38,7 @@ constexpr db::statement update_language{"accounts.change_own_language",
     "update accounts.users set locale = $2, locale_known = true, changed_at = now() where id = $1"};
 
 constexpr db::statement select_notifications{"accounts.select_notifications", R"(
-    select notice_telegram, notice_email, to_char(quiet_from, 'HH24:MI') as quiet_from,
+    select notice_telegram, notice_email, muted_topics, to_char(quiet_from, 'HH24:MI') as quiet_from,
       to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null or exists (select from accounts.v_offer_consents o
         where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity')) as wants_offers
     from accounts.users where id = $1)"};
@@ -51,7 +51,7 @@ constexpr db::statement lock_user{
 
 constexpr db::statement update_notifications{"accounts.update_notifications",
     "update accounts.users set notice_telegram = $2, notice_email = $3, quiet_from = $4::time,"
-    " quiet_to = $5::time, changed_at = now() where id = $1"};
+    " quiet_to = $5::time, muted_topics = $6::text[], changed_at = now() where id = $1"};
 
 // $2, $3: the other slices and their keys in the file, even if they have no data. The actions of other
 // people are listed without their names and without their internal notes. '0' is the character after '/'.
@@ -72,6 +72,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
               'created_at', created_at,
               'changed_at', changed_at) from me),
           'notices', (select jsonb_build_object('by_telegram', notice_telegram, 'by_email', notice_email,
+              'muted_topics', muted_topics,
               'quiet_from', quiet_from, 'quiet_to', quiet_to, 'offers_consent', offers_consent,
               'offers_decided_at', offers_decided_at, 'offers_consents_in_orders', (select
                 coalesce(jsonb_agg(to_jsonb(o) - 'user_id' - 'slice'), '[]') from accounts.v_offer_consents o where o.user_id = $1)) from me),
@@ -102,6 +103,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_ends e
           where e.user_id = $1),
           'questions', (select coalesce(jsonb_agg(jsonb_build_object('question_id', question_id, 'course_id', q.course_id,
+                  'lesson_id', q.lesson_id, 'homework_number', q.homework_number,
                   'is_answer', m.is_answer, 'text', m.text, 'written_at', m.written_at) order by question_id, m.nth), '[]')
           from accounts.questions q join accounts.question_messages m using (question_id) where q.user_id = $1),
           'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
@@ -137,7 +139,7 @@ constexpr db::statement anonymize_user{"accounts.empty_user", R"(
       role = 'student', email_proved_at = null, email_closed_at = null, shares_email = false, waiting_stepik_id = null,
       locale = 'ru', time_zone = 'UTC',
       notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null, offers_consent = null,
-      changed_at = now(), deleted_at = now() where id = $1)"};
+      muted_topics = '{}', changed_at = now(), deleted_at = now() where id = $1)"};
 
 // Text that is stored permanently must not name a person who has left.
 constexpr db::statement select_named_in{"accounts.named_in", R"(
@@ -220,7 +222,7 @@ nlohmann::json audit_json(const notification_settings& n)
     const auto quiet =
         n.quiet_from ? nlohmann::json(*n.quiet_from + "-" + n.quiet_to.value_or("")) : nlohmann::json();
     return {{"by_telegram", n.by_telegram}, {"by_email", n.by_email}, {"quiet", quiet},
-        {"offers", n.wants_offers}};
+        {"offers", n.wants_offers}, {"muted_topics", n.muted_topics}};
 }
 
 } // namespace
@@ -247,6 +249,8 @@ notification_settings load_notification_settings(db::transaction& tx, const base
         out.by_telegram = db::get<bool>(r, "notice_telegram");
         out.by_email = db::get<bool>(r, "notice_email");
         out.wants_offers = db::get<bool>(r, "wants_offers");
+        for (const auto& topic : db::get<std::vector<std::string>>(r, "muted_topics"))
+            out.muted_topics.insert(topic);
         out.quiet_from = db::get_optional<std::string>(r, "quiet_from");
         out.quiet_to = db::get_optional<std::string>(r, "quiet_to");
     }
@@ -285,7 +289,7 @@ void save_notification_settings(db::transaction& tx, const actor& by, const base
     if (before == params)
         return;
     tx.exec(update_notifications, user_id, params.by_telegram, params.by_email, params.quiet_from,
-        params.quiet_to);
+        params.quiet_to, std::vector(params.muted_topics.begin(), params.muted_topics.end()));
     auto after = audit_json(params);
     if (before.wants_offers != params.wants_offers) {
         tx.exec(update_offers, user_id, params.wants_offers ? std::optional(offers_consent) : std::nullopt);

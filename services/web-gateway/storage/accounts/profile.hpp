@@ -9,6 +9,7 @@
 #include "coursegate/site/actor.hpp"
 
 #include <optional>
+#include <set>
 #include <string>
 
 namespace coursegate::web_gateway {
@@ -28,6 +29,7 @@ struct notification_settings
     std::optional<std::string> quiet_from{}; // "22:00", in the person's time zone; both or neither
     std::optional<std::string> quiet_to{};
     bool wants_offers = false; // by email; the later of the choices in the profile and in an order
+    std::set<std::string> muted_topics{};
 
     bool operator==(const notification_settings&) const = default;
 };

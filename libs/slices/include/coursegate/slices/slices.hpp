@@ -10,6 +10,7 @@
 #include "coursegate/slices/api_calls.hpp"
 #include "coursegate/slices/extension_views.hpp"
 #include "coursegate/slices/fault_kinds.hpp"
+#include "coursegate/slices/notification_topics.hpp"
 #include "coursegate/slices/routes.hpp"
 #include "coursegate/slices/today_items.hpp"
 
@@ -49,6 +50,7 @@ struct slice
     std::vector<extension> extensions;
     std::vector<fault_kind> fault_kinds;
     std::vector<today_line> today_lines;
+    std::vector<notification_topic> topics;
     std::vector<encrypted_column> boxes; // all its encrypted columns, including those of the built-in tables
     bool redrives = false;               // it may read any service's dead letters, to show and redrive them
     std::vector<db::migration> migrations; // the migrations of its schemas, in order

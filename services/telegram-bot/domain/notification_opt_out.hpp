@@ -1,0 +1,28 @@
+// Decides how a notification offers its reader to get no more of its kind.
+#pragma once
+
+#include "coursegate/events/notice_wanted.hpp"
+
+#include <string_view>
+
+namespace coursegate::telegram_bot {
+
+enum class opt_out
+{
+    none,
+    settings,
+    block_sender,
+};
+
+// Nobody is left without a way to stop unsolicited messages. Students turn a topic off, where the message has one
+// that is about their studies; a block would silence their own course.
+inline opt_out choose_opt_out(std::string_view topic, bool is_unsolicited, bool is_student)
+{
+    const bool is_fixed = topic == events::topics::purchases || topic == events::topics::account;
+    if (is_unsolicited && (!is_student || is_fixed || topic == events::topics::news))
+        return opt_out::block_sender;
+    // Messages about lessons are the most frequent ones, so they stay short.
+    return is_fixed || topic == events::topics::lessons ? opt_out::none : opt_out::settings;
+}
+
+} // namespace coursegate::telegram_bot
