@@ -66,7 +66,7 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, checkPage }) => {
   await page.waitForURL((url) => url.origin !== site, { timeout: 120_000 }); // the provider's page, without another tap
 
   const app = await inMiniApp(bot, telegram);
-  await app.locator('a[href$="/events"]').first().click();
+  await app.locator('nav.bar').getByText('Каталог').click();
   await app.locator(`a[href$="${path}"]`).click();
   await app.getByRole('link', { name: 'Открыть сайт' }).first().waitFor(); // Telegram allows no roubles
   await checkPage(app, 'app');
