@@ -1,6 +1,7 @@
 #include "coursegate/courses/student_facts.hpp"
 
 #include "coursegate/courses/entitlements.hpp"
+#include "coursegate/courses/library_items.hpp"
 #include "coursegate/db/transaction.hpp"
 
 #include <nlohmann/json.hpp>
@@ -84,6 +85,14 @@ constexpr db::statement select_students{"student.courses", R"(
       where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
         or own.access_until is not null) s on true
     where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)"};
+
+// A statement of its own, so that lesson pages do not pay for the modules' views.
+const std::string students_at_home_sql = R"(
+    select s.*,
+      (select json_strip_nulls(json_agg(i)) from accounts.v_home_items i where i.user_id = s.user_id) as home_items
+    from ()" + std::string(select_students.sql) +
+                                         ") s order by user_id, course_id";
+const db::statement select_students_at_home{"student.home", students_at_home_sql};
 
 // for_student: what the student may read about the last request that unlocked or closed the lesson manually.
 constexpr db::statement select_manual{"student.manual", R"(
@@ -284,6 +293,12 @@ bool waits_for_provider(const student_lesson& l)
         l.grants.begin(), l.grants.end(), [](const trail_grant& g) { return g.state == "wanted"; });
 }
 
+void read_home_items(const pqxx::row& r, student_facts& out)
+{
+    if (const auto items = db::get_optional<std::string>(r, "home_items"))
+        out.home_items = parse_library_items(*items);
+}
+
 // Returns false when `at_once` is set and this row is not enough.
 bool add_row(
     db::transaction& tx, const pqxx::row& r, const base::uuid& user_id, bool at_once, student_facts& out)
@@ -361,24 +376,32 @@ void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, s
     }
 }
 
-std::optional<student_facts> load_student_facts(db::transaction& tx, const base::uuid& user_id, bool at_once)
+std::optional<student_facts> load_student_facts(
+    db::transaction& tx, const base::uuid& user_id, bool at_once, bool with_home_items)
 {
     student_facts out;
-    for (const auto& r : tx.exec(select_students, std::vector{user_id}))
+    for (const auto& r :
+        tx.exec(with_home_items ? select_students_at_home : select_students, std::vector{user_id}))
+    {
         if (!add_row(tx, r, user_id, at_once, out))
             return std::nullopt;
+        if (with_home_items)
+            read_home_items(r, out);
+    }
     return out;
 }
 
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
-    db::transaction& tx, const std::vector<base::uuid>& user_ids)
+    db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items)
 {
     std::map<base::uuid, std::optional<student_facts>> out;
-    for (const auto& r : tx.exec(select_students, user_ids)) {
+    for (const auto& r : tx.exec(with_home_items ? select_students_at_home : select_students, user_ids)) {
         const auto id = db::get<base::uuid>(r, "user_id");
         auto& facts = out.try_emplace(id, student_facts()).first->second;
         if (facts && !add_row(tx, r, id, true, *facts))
             facts.reset();
+        if (facts && with_home_items)
+            read_home_items(r, *facts);
     }
     return out;
 }

@@ -37,6 +37,7 @@ student_snapshot make_snapshot(const base::uuid& user_id, student_facts known)
     out.student.has_code = known.has_code;
     out.student.courses_to_connect = std::move(known.courses_to_connect);
     out.courses = std::move(known.courses);
+    out.home_items = std::move(known.home_items);
     return out;
 }
 
@@ -65,9 +66,9 @@ void apply_verdict(access_trail& t, const student_course& c, const verdict& deci
 
 } // namespace
 
-student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& user_id)
+student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& user_id, bool with_home_items)
 {
-    auto out = make_snapshot(user_id, *load_student_facts(tx, user_id, false));
+    auto out = make_snapshot(user_id, *load_student_facts(tx, user_id, false, with_home_items));
     for (const auto& c : out.courses)
         if (c.last_check && !c.last_check->state.finished_at)
             out.estimates.emplace(
@@ -75,14 +76,17 @@ student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& us
     return out;
 }
 
-async::task<student_snapshot> load_student_snapshot(db::pool& db, const base::uuid& user_id)
+async::task<student_snapshot> load_student_snapshot(
+    db::pool& db, const base::uuid& user_id, bool with_home_items)
 {
-    auto at_once = [&](db::transaction& tx) { return load_student_facts(tx, user_id, true); };
+    auto at_once = [&](db::transaction& tx) {
+        return load_student_facts(tx, user_id, true, with_home_items);
+    };
     auto seen = co_await db.read_once(at_once);
     if (seen)
         co_return make_snapshot(user_id, std::move(*seen));
     // Use one snapshot: otherwise a finished check could be shown with results from before it.
-    auto in_steps = [&](db::transaction& tx) { return read_student_snapshot(tx, user_id); };
+    auto in_steps = [&](db::transaction& tx) { return read_student_snapshot(tx, user_id, with_home_items); };
     co_return co_await db.snapshot(in_steps);
 }
 
@@ -93,20 +97,23 @@ struct snapshot_loader::pending_load
 };
 
 snapshot_loader::snapshot_loader(
-    async::executor ex, db::pool& db, std::size_t batch_size, std::size_t at_once)
-    : db_(db), batcher_(std::move(ex), batch_size,
-                   [this](std::vector<std::shared_ptr<pending_load>> all) -> async::task<void> {
-                       std::vector<base::uuid> ids;
-                       for (const auto& one : all)
-                           ids.push_back(one->user_id);
-                       auto check = [&ids](db::transaction& tx) { return load_facts_for_students(tx, ids); };
-                       auto seen = co_await db_.read_once(check);
-                       // If a student is in the batch twice (from two chats), the second request falls back
-                       // to its own read.
-                       for (const auto& one : all)
-                           one->seen = std::exchange(seen[one->user_id], std::nullopt);
-                   },
-                   {.concurrency = at_once})
+    async::executor ex, db::pool& db, std::size_t batch_size, std::size_t at_once, bool with_home_items)
+    : db_(db), with_home_items_(with_home_items),
+      batcher_(std::move(ex), batch_size,
+          [this](std::vector<std::shared_ptr<pending_load>> all) -> async::task<void> {
+              std::vector<base::uuid> ids;
+              for (const auto& one : all)
+                  ids.push_back(one->user_id);
+              auto check = [&](db::transaction& tx) {
+                  return load_facts_for_students(tx, ids, with_home_items_);
+              };
+              auto seen = co_await db_.read_once(check);
+              // If a student is in the batch twice (from two chats), the second request falls back
+              // to its own read.
+              for (const auto& one : all)
+                  one->seen = std::exchange(seen[one->user_id], std::nullopt);
+          },
+          {.concurrency = at_once})
 {}
 
 snapshot_loader::~snapshot_loader() = default;
@@ -118,7 +125,7 @@ async::task<student_snapshot> snapshot_loader::load(const base::uuid& user_id)
     co_await batcher_.add(mine);
     if (mine->seen)
         co_return make_snapshot(user_id, std::move(*mine->seen));
-    co_return co_await load_student_snapshot(db_, user_id);
+    co_return co_await load_student_snapshot(db_, user_id, with_home_items_);
 }
 
 std::string_view to_string(display_state l)

@@ -114,6 +114,11 @@ create view v_order_totals as
     from orders o cross join lateral (
         select 10::numeric ^ case o.currency when 'XTR' then 0 when 'USDT' then 6 when 'TON' then 9 else 2 end) unit (parts);
 
+-- The courses whose lessons can be bought now.
+create view v_sales_pages as
+    select distinct c.course_id, '/shop?course=' || c.course_id as path
+    from product_contents c join v_offers o using (product_id) where c.item_id is null and o.amount is not null;
+
 -- Which products hold an item.
 create view v_item_offers as
     select c.item_id, p.product_id, p.state, p.created_at,
@@ -191,5 +196,60 @@ create view v_item_ids as
     union all select item_id, null from product_contents where item_id is not null
     union all select item_id, null from order_goods;
 
--- The bot's menu shows a slice's pages to the people who have bought its goods.
-create view v_goods_holders as select b.user_id, g.slice as provider from v_bought_goods b join v_goods g using (item_id);
+create view v_library_items as
+    select user_id, 'purchases' as kind, null::bigint as course_id, null::text as title, '/purchases' as path,
+        null::timestamptz as since, null::timestamptz as until, null::text as time_zone, false as is_at_venue,
+        paid_at is not null as was_paid
+    from orders;
+
+-- By this link the home page knows a buyer who has no course.
+create view v_home_items as select distinct * from v_library_items where was_paid;
+
+-- What each product would add for the buyer, who may have access from any source. `new_videos` are those without
+-- access now. A product also adds something if it outlasts the present access, has goods that the buyer lacks, or has
+-- lessons that will need a purchase once they get a video.
+create function product_gains(buyer uuid, wanted uuid[])
+returns table (product_id uuid, videos int, new_videos int, has_new_goods boolean, adds_nothing boolean)
+language plpgsql stable security definer set search_path = billing, pg_temp as $$
+begin
+    return query
+    with unlocked as materialized (
+        select g.course_id, g.lesson_id, g.end_date, g.entitled_by from access.v_grants g
+        where g.user_id = buyer and g.state = 'confirmed' and g.revoked_by is null),
+    held as materialized (
+        select u.course_id, u.lesson_id, coalesce(u.end_date, 'infinity') as until, false as by_rule
+        from unlocked u where u.entitled_by is null
+        union all select e.course_id, e.lesson_id, coalesce(e.until, 'infinity'), e.by_rule
+        from access.v_entitlements e where e.user_id = buyer and e.since <= now()),
+    lessons as materialized (
+        select distinct p.product_id, s.course_id, s.lesson_id,
+            (select count(*) from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id) as n,
+            (select max(h.until) from held h
+             where h.course_id = s.course_id and coalesce(h.lesson_id, s.lesson_id) = s.lesson_id and h.until > now()
+                and (not h.by_rule or p.by_passing and b.for_buyers_since is not null
+                    or (s.course_id, s.lesson_id) in (select u.course_id, u.lesson_id from unlocked u))) as held_until,
+            b.for_buyers_since is not null and s.course_id not in (
+                select a.course_id from accounts.v_course_students a where a.user_id = buyer and a.has_access) as is_paywalled
+        from products p join product_contents c on c.product_id = p.product_id and c.item_id is null
+        join learning.v_structure s on s.course_id = c.course_id and not s.vanished
+            and coalesce(s.module_id = c.module_id, s.lesson_id = c.lesson_id, true)
+        left join seller_courses b on b.course_id = c.course_id
+        where p.product_id = any (wanted) and exists (select from held))
+    select p.product_id, coalesce(l.n, 0)::int, coalesce(l.new, 0)::int, g.is_new,
+        not g.is_new and (g.is_all or coalesce(l.is_held, false))
+    from products p
+    cross join lateral (select sum(x.n) as n, sum(x.n) filter (where x.held_until is null) as new,
+            bool_and(coalesce(x.held_until >= coalesce(p.until, 'infinity'), false))
+                filter (where x.n > 0 or x.is_paywalled or x.held_until is not null) as is_held
+        from lessons x where x.product_id = p.product_id) l
+    cross join lateral (select count(*) > 0 and count(*) = count(c.item_id) as is_all,
+            count(*) filter (where c.item_id is not null and not has_item(buyer, c.item_id, p.until)) > 0 as is_new
+        from product_contents c where c.product_id = p.product_id) g
+    where p.product_id = any (wanted);
+end $$;
+
+-- The products that nothing should promote to a person. Read it by user_id. Tickets can always be bought for a friend.
+create view v_redundant_products as
+    select s.user_id, g.product_id from accounts.v_students s,
+        product_gains(s.user_id, array(select product_id from products where state = 'on_sale' and listed_by is null)) g
+    where g.adds_nothing;

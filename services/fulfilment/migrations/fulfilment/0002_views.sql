@@ -47,3 +47,20 @@ create view v_current_packages as
             group by d.ends_at having count(*) >= p.units_a_day) as is_used_today
     from billing.v_bought_goods b join packages p on p.package_id = b.item_id
     where b.since <= now() and coalesce(b.until > now(), true);
+
+-- Feedback is news for three days, or until the student sends the next homework.
+create view v_home_items as
+    select t.user_id, 'homework_review' as kind, p.course_id, coalesce(nullif(o.lesson_title, ''), p.title) as title,
+        '/work?task=' || t.task_id as path, t.ended_at as since, null::timestamptz as until,
+        null::text as time_zone, false as is_at_venue
+    from tasks t join packages p using (package_id) left join task_topics o using (task_id)
+    where t.state = 'done' and t.ended_at > now() - interval '3 days' and not exists (
+        select from tasks n where n.user_id = t.user_id and n.number > t.number and n.created_at > t.ended_at);
+
+create view v_library_items as
+    select b.user_id, 'homework_package' as kind, p.course_id, p.title, '/work?package=' || p.package_id as path,
+        min(b.since) as since, nullif(max(coalesce(b.until, 'infinity')), 'infinity') as until,
+        null::text as time_zone, false as is_at_venue
+    from billing.v_bought_goods b join packages p on p.package_id = b.item_id
+    where coalesce(b.until > now(), true) group by b.user_id, p.package_id
+    union all select user_id, 'submissions', null, null, '/work', null, null, null, false from tasks;

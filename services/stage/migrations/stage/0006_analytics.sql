@@ -39,8 +39,9 @@ create view v_watchers as
 
 create view v_streams as
     select show_id, began_at, ended_at,
-        exists (select from stream_states h where h.show_id = s.show_id and h.state in ('rehearsal', 'live')) as has_had_picture
-    from streams s;
+        exists (select from stream_states h where h.show_id = s.show_id and h.state in ('rehearsal', 'live')) as has_had_picture,
+        r.state is not distinct from 'ready' as has_recording
+    from streams s left join recordings r using (show_id);
 
 -- The first and the last wall-clock minute in which each offer was below the video.
 create view offer_spans as

@@ -6,6 +6,8 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <vector>
 
 namespace coursegate::stage {
@@ -15,6 +17,18 @@ bool is_show_hidden_from(db::transaction& tx, const base::uuid& show_id, const b
 
 // The streams behind the user's entry "Live now", the earliest first.
 std::vector<stream> list_viewer_streams(db::transaction& tx, const base::uuid& user_id);
+
+struct viewer_recording
+{
+    std::string title;
+    std::string path;
+    std::string time_zone; // the organiser's
+    base::time_point until{};
+};
+BOOST_DESCRIBE_STRUCT(viewer_recording, (), (title, path, time_zone, until))
+
+// The recordings that the user can watch, the newest first.
+std::vector<viewer_recording> list_viewer_recordings(db::transaction& tx, const base::uuid& user_id);
 
 // Brings the table up to date, and notifies the audience of streams that have begun. The mark and the notification are
 // one transaction, so a crash loses neither; a notification that is requested twice is sent once.

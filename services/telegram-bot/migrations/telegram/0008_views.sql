@@ -25,3 +25,14 @@ create view v_personal_data as
     from gift_calls where user_id is not null
     union all
     select * from member_personal_data;
+
+-- Staff hold all channels of their courses, and are not asked to join them.
+create view v_home_items as
+    select h.user_id, case when h.why <> 'staff' and c.can_invite and not coalesce((
+            select bool_or(m.status in ('inside', 'manager', 'banned')) from channel_members m
+            where m.user_id = h.user_id and m.channel_id = h.channel_id), false)
+        then 'channel_invite' else 'channel' end as kind,
+        c.course_id, c.title, '/channels' as path, null::timestamptz as since, h.until,
+        null::text as time_zone, false as is_at_venue
+    from channel_holders h join channels c using (channel_id)
+    where coalesce(h.until > now(), true);

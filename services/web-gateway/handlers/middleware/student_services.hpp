@@ -20,11 +20,13 @@ struct student_services
     static constexpr std::size_t max_concurrent_queries = 2;
 
     student_services(async::executor ex, db::pool& db)
-        : course_reads(ex, db, query_batch_size, max_concurrent_queries), live(ex, db), heartbeats(ex, db),
+        : course_reads(ex, db, query_batch_size, max_concurrent_queries, false),
+          home_reads(ex, db, query_batch_size, max_concurrent_queries), live(ex, db), heartbeats(ex, db),
           sessions(ex, db)
     {}
 
     courses::snapshot_loader course_reads; // batches students' reads of their courses
+    courses::snapshot_loader home_reads;   // the same with the modules' items, which cost 70% more
     live_pages live;                       // the open pages
     heartbeat_batcher heartbeats;          // batches the reports of video players
     session_lookups sessions;              // batches the look-ups of all sessions, including those of staff

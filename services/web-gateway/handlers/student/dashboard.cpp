@@ -8,7 +8,7 @@
 #include "handlers/student/dashboard_html.hpp"
 #include "handlers/student/progress_refresh.hpp"
 
-#include "coursegate/courses/dashboard_view.hpp"
+#include "coursegate/courses/home_view.hpp"
 #include "coursegate/site/etag.hpp"
 #include "coursegate/site/json_writer.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -111,9 +111,10 @@ std::string dashboard_json(const dashboard_view& all, const std::string& languag
 }
 
 // Staff may have no Stepik account and no course to learn in, so point them to the admin area.
-async::task<dashboard_view> load_own_dashboard(gateway& g, const visitor& who, const reader& seen_by)
+async::task<dashboard_view> load_own_dashboard(
+    gateway& g, const visitor& who, const reader& seen_by, decltype(&load_home) load = load_home)
 {
-    auto out = co_await load_dashboard(g, who.user_id, seen_by);
+    auto out = co_await load(g, who.user_id, seen_by);
     if (out.courses.empty() && rights_of(who, right::member).is_staff()) {
         out.sentence = g.pages.text(seen_by.language, say("You are not enrolled in any courses yet."));
         out.action = g.pages.text(seen_by.language, say("Manage"));
@@ -129,6 +130,15 @@ async::task<dashboard_view> load_dashboard(gateway& g, const base::uuid& user_id
     const auto view = co_await g.students.course_reads.load(user_id);
     co_return make_dashboard_view(
         localizer(g.pages.translations(), seen_by, view.now), view, g.urls.link_stepik_url());
+}
+
+async::task<dashboard_view> load_home(gateway& g, const base::uuid& user_id, const reader& seen_by)
+{
+    auto view = co_await g.students.home_reads.load(user_id);
+    const localizer tr(g.pages.translations(), seen_by, view.now);
+    auto out = make_dashboard_view(tr, view, g.urls.link_stepik_url());
+    arrange_home(tr, std::move(view.home_items), out);
+    co_return out;
 }
 
 async::task<http::response> home_page(gateway& g, http::request& request)
@@ -162,7 +172,7 @@ async::task<http::response> own_dashboard_route(gateway& g, http::request& reque
 {
     query_reader(request).reject_unread_fields();
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_own_dashboard(g, who, seen_by);
+    const auto dashboard = co_await load_own_dashboard(g, who, seen_by, load_dashboard);
     auto text = dashboard_json(dashboard, seen_by.language);
     co_return http::response::text(200, std::move(text), "application/json; charset=utf-8");
 }

@@ -28,6 +28,34 @@ private:
     const std::vector<T>& all_;
 };
 
+class item_fields final : public mustache::fields
+{
+public:
+    explicit item_fields(const item_view& item) : item_(item) {}
+
+    value find(std::string_view name) const override
+    {
+        if (name == "kind")
+            return std::string_view(item_.kind);
+        if (name == "label")
+            return std::string_view(item_.label);
+        if (name == "title")
+            return std::string_view(item_.title);
+        if (name == "when")
+            return std::string_view(item_.when);
+        if (name == "action")
+            return std::string_view(item_.action);
+        if (name == "path")
+            return std::string_view(item_.path);
+        if (name == "is_primary")
+            return item_.is_primary;
+        return {};
+    }
+
+private:
+    const item_view& item_;
+};
+
 class lesson_fields final : public mustache::fields
 {
 public:
@@ -123,11 +151,13 @@ public:
         if (name == "title")
             return std::string_view(m_.title);
         if (name == "passed")
-            return m_.done;
+            return m_.progress.passed;
         if (name == "total")
-            return std::ssize(m_.lessons);
+            return m_.progress.passable;
         if (name == "is_whole")
-            return m_.done == std::ssize(m_.lessons);
+            return m_.progress.is_complete();
+        if (name == "is_counted")
+            return m_.progress.passable > 0;
         if (name == "unfolded")
             return m_.expanded;
         if (name == "lessons")
@@ -143,7 +173,7 @@ private:
 class course_fields final : public mustache::fields
 {
 public:
-    explicit course_fields(const course_view& c) : c_(c), modules_(c.modules)
+    explicit course_fields(const course_view& c) : c_(c), modules_(c.modules), recordings_(c.recordings)
     {
         if (c.card)
             card_.emplace(*c.card);
@@ -187,6 +217,12 @@ public:
             return std::string_view(c_.certificate->path);
         if (name == "certificate_is_reached")
             return c_.certificate && c_.certificate->is_reached();
+        if (name == "stepik_benefit")
+            return std::string_view(c_.stepik_benefit);
+        if (name == "stepik_action")
+            return std::string_view(c_.stepik_action);
+        if (name == "stepik_link")
+            return std::string_view(c_.stepik_link);
         if (name == "fresh")
             return std::string_view(c_.last_synced_text);
         if (name == "may_check")
@@ -197,12 +233,25 @@ public:
             return !c_.modules.empty();
         if (name == "modules")
             return &modules_;
+        if (name == "has_recordings")
+            return !c_.recordings.empty();
+        if (name == "items")
+            return &recordings_;
+        if (name == "lesson_is_primary")
+            return c_.primary == course_action::lesson;
+        if (name == "certificate_is_primary")
+            return c_.primary == course_action::certificate;
+        if (name == "renewal_is_primary")
+            return c_.primary == course_action::renewal;
+        if (name == "results_is_primary")
+            return c_.primary == course_action::results;
         return {};
     }
 
 private:
     const course_view& c_;
     list_of<module_view, module_fields> modules_;
+    list_of<item_view, item_fields> recordings_;
     std::optional<card_fields> card_{};
 };
 
@@ -228,7 +277,7 @@ class page_fields final : public mustache::fields
 {
 public:
     explicit page_fields(const dashboard_view& all, const viewed_student* student = nullptr)
-        : all_(all), courses_(all.courses)
+        : all_(all), courses_(all.courses), now_(all.now)
     {
         if (student != nullptr)
             viewed_student_.emplace(*student);
@@ -241,7 +290,11 @@ public:
         if (name == "may_miss_courses")
             return all_.may_miss_courses && !viewed_student_;
         if (name == "nothing")
-            return all_.courses.empty();
+            return all_.courses.empty() && all_.now.empty();
+        if (name == "has_now")
+            return !all_.now.empty();
+        if (name == "now")
+            return &now_;
         if (name == "sentence")
             return std::string_view(all_.sentence);
         if (name == "action")
@@ -258,6 +311,7 @@ public:
 private:
     const dashboard_view& all_;
     list_of<course_view, course_fields> courses_;
+    list_of<item_view, item_fields> now_;
     std::optional<viewed_student_fields> viewed_student_;
 };
 

@@ -6,6 +6,7 @@
 #include "coursegate/courses/access_trail.hpp"
 #include "coursegate/courses/certificate_view.hpp"
 #include "coursegate/courses/course.hpp"
+#include "coursegate/courses/library.hpp"
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/courses/sync_requests.hpp"
 #include "coursegate/db/pool.hpp"
@@ -58,16 +59,18 @@ struct student_facts
     // The courses where Stepik lists the student, or where the student has a grant, an entitlement
     // or an end of access; ascending.
     std::vector<student_course> courses;
+    std::vector<library_item> home_items{};
 };
 
 // Returns nullopt when `at_once` is set and one statement is not enough: a course's syllabus is not cached, a
 // person closed a lesson, a check was requested recently, a grant waits for Boomstream or has no devices
 // left, or the student teaches.
-std::optional<student_facts> load_student_facts(db::transaction& tx, const base::uuid& user_id, bool at_once);
+std::optional<student_facts> load_student_facts(
+    db::transaction& tx, const base::uuid& user_id, bool at_once, bool with_home_items = false);
 
 // Reads many students with one statement. The value is nullopt for a student who needs more statements.
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
-    db::transaction& tx, const std::vector<base::uuid>& user_ids);
+    db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items);
 
 // Reads the manual decisions about the student's lessons into the lessons of `c`.
 void read_manual_decisions(db::transaction& tx, const base::uuid& user_id, student_course& c);

@@ -22,11 +22,14 @@ struct student_snapshot
     // By course id, for the courses with a pending check.
     std::map<std::int64_t, sync_estimate> estimates;
     base::time_point now{};
+    std::vector<library_item> home_items{}; // only `with_home_items`
 };
 
-student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& user_id);
+student_snapshot read_student_snapshot(
+    db::transaction& tx, const base::uuid& user_id, bool with_home_items = false);
 // The same, read-only and from one snapshot; usually with one statement.
-async::task<student_snapshot> load_student_snapshot(db::pool& db, const base::uuid& user_id);
+async::task<student_snapshot> load_student_snapshot(
+    db::pool& db, const base::uuid& user_id, bool with_home_items = false);
 
 // Batches load_student_snapshot() for bursts of thousands of requests. Requests that arrive while a statement runs
 // go into the next statement; a single request never waits. Lives on `ex`, and must outlive every call.
@@ -35,7 +38,8 @@ class snapshot_loader
 public:
     // One statement reads at most `batch_size` students, and at most `at_once` statements run
     // concurrently.
-    snapshot_loader(async::executor ex, db::pool& db, std::size_t batch_size, std::size_t at_once);
+    snapshot_loader(async::executor ex, db::pool& db, std::size_t batch_size, std::size_t at_once,
+        bool with_home_items = true);
     ~snapshot_loader();
 
     async::task<student_snapshot> load(const base::uuid& user_id);
@@ -43,6 +47,7 @@ public:
 private:
     struct pending_load;
     db::pool& db_;
+    bool with_home_items_;
     // Without batches, 2 cores serve 1,900 dashboards a second instead of 2,200.
     async::batcher<std::shared_ptr<pending_load>> batcher_; // shared: the entry outlives a cancelled caller
 };

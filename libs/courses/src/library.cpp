@@ -1,0 +1,138 @@
+#include "coursegate/courses/library.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace coursegate::courses {
+namespace {
+
+using texts::say;
+
+// Long enough for tonight's ticket to come first from the morning on.
+constexpr std::chrono::hours urgent_before_venue{12};
+constexpr std::chrono::hours urgent_before_online{1};
+constexpr int max_home_items_per_kind = 2;
+
+enum class shown_time
+{
+    none,
+    start,
+    expiry,
+    date,
+};
+
+struct item_kind
+{
+    std::string_view name;
+    std::string_view section;
+    std::string_view label;
+    shown_time time = shown_time::none;
+    std::string_view action{}; // empty: only the library lists it
+};
+
+// In the order of the home page.
+constexpr item_kind item_kinds[] = {
+    {"live", "events", say("On air"), shown_time::none, say("Watch")},
+    {"exam", "certificates", say("Exam"), shown_time::none, say("Take exam")},
+    {"homework_review", "homework", say("Homework reviewed"), shown_time::date, say("Read feedback")},
+    {"channel_invite", "channels", say("Telegram channel"), shown_time::expiry, say("Join channel")},
+    {"ticket", "events", say("Ticket"), shown_time::start, say("Show ticket")},
+    {"event", "events", say("Event"), shown_time::start, say("View event")},
+    {"recording", "recordings", say("Recording"), shown_time::expiry, say("Watch")},
+    {"season_pass", "events", say("Season pass"), shown_time::expiry},
+    {"channel", "channels", say("Telegram channel"), shown_time::expiry},
+    {"homework_package", "homework", say("Homework review"), shown_time::expiry},
+    {"certificate_pending", "certificates", say("Get certificate")},
+    {"certificate", "certificates", say("Certificate"), shown_time::date},
+    {"course_completed", "achievements", say("Course completed"), shown_time::date},
+    {"module_completed", "achievements", say("Module completed"), shown_time::date},
+    {"first_lesson", "achievements", say("First lesson completed"), shown_time::date},
+    {"tickets", "more", say("My tickets")},
+    {"streams", "more", say("Streams and recordings")},
+    {"submissions", "more", say("Homework")},
+    {"certificates", "more", say("Certificates")},
+    {"leaderboard", "more", say("Leaderboard")},
+    {"purchases", "more", say("Purchases")},
+};
+
+constexpr std::pair<std::string_view, std::string_view> section_titles[] = {{"events", say("Events")},
+    {"recordings", say("Recordings")}, {"channels", say("Channels")}, {"homework", say("Homework")},
+    {"certificates", say("Certificates")}, {"achievements", say("Achievements")}, {"more", say("More")}};
+
+const item_kind* kind_of(const library_item& item)
+{
+    return std::ranges::find(item_kinds, std::string_view(item.kind), &item_kind::name);
+}
+
+bool is_urgent(const library_item& item, base::time_point now)
+{
+    const auto lead = item.is_at_venue ? urgent_before_venue : urgent_before_online;
+    return item.kind == "live" ||
+           (kind_of(item)->time == shown_time::start && item.since && *item.since - lead <= now);
+}
+
+// Of one kind, the next event or the newest of anything else comes first. Unknown kinds are dropped.
+void sort_items(std::vector<library_item>& items, base::time_point now)
+{
+    std::erase_if(items, [](const library_item& item) { return kind_of(item) == std::end(item_kinds); });
+    std::ranges::sort(items, {}, [now](const library_item& item) {
+        const auto* kind = kind_of(item);
+        const auto since = item.since.value_or(now) - now;
+        return std::tuple(!is_urgent(item, now), kind, kind->time == shown_time::start ? since : -since,
+            std::string_view(item.title), std::string_view(item.path));
+    });
+}
+
+std::string item_time_text(const texts::localizer& tr, const library_item& item)
+{
+    const auto shown = kind_of(item)->time;
+    if (shown == shown_time::start && item.since)
+        return tr.format_event_time(*item.since, {item.time_zone, item.is_at_venue});
+    if (shown == shown_time::expiry && item.until)
+        return tr.text(
+            say("Access ends: {when}"), {{"when", tr.format_expiry(*item.until, {item.time_zone})}});
+    return shown == shown_time::date && item.since ? tr.format_day(*item.since) : "";
+}
+
+item_view make_item_view(const texts::localizer& tr, const library_item& item)
+{
+    const auto& kind = *kind_of(item);
+    item_view out{item.kind, item.course_id, tr.text(kind.label), item.title, item_time_text(tr, item),
+        kind.action.empty() ? "" : tr.text(kind.action), item.path, is_urgent(item, tr.now())};
+    if (kind.section == "more" || out.title.empty())
+        out.title = std::exchange(out.label, {});
+    return out;
+}
+
+} // namespace
+
+std::vector<item_view> now_and_next(const texts::localizer& tr, std::vector<library_item> items)
+{
+    sort_items(items, tr.now());
+    std::vector<item_view> out;
+    for (const auto& item : items)
+        if (!kind_of(item)->action.empty() &&
+            std::ranges::count(out, item.kind, &item_view::kind) < max_home_items_per_kind)
+            out.push_back(make_item_view(tr, item));
+    return out;
+}
+
+std::vector<library_section> library_sections(const texts::localizer& tr, std::vector<library_item> items)
+{
+    sort_items(items, tr.now());
+    std::vector<library_section> out;
+    for (const auto& [id, title] : section_titles) {
+        std::vector<item_view> shown;
+        for (const auto& item : items) {
+            const bool is_repeated_link = id == "more" && !shown.empty() && shown.back().kind == item.kind;
+            if (kind_of(item)->section == id && !is_repeated_link)
+                shown.push_back(make_item_view(tr, item));
+        }
+        if (!shown.empty())
+            out.push_back({id, tr.text(title), std::move(shown)});
+    }
+    return out;
+}
+
+} // namespace coursegate::courses

@@ -1,0 +1,106 @@
+#include "coursegate/courses/home_view.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate;
+using namespace coursegate::courses;
+
+namespace {
+
+const auto home_noon = *base::parse_iso8601("2027-01-05T09:00:00Z");
+
+texts::localizer home_reader()
+{
+    static const texts::catalogue all;
+    return {all, {"en", "Asia/Novosibirsk"}, home_noon};
+}
+
+library_item item_in(int hours, const std::string& kind, const std::string& title)
+{
+    const auto at = home_noon + std::chrono::hours(hours);
+    return {kind, 5, title, "/there", at, at, "Europe/Moscow", kind == "ticket"};
+}
+
+course_view course_with_video(const std::string& title, int position = 0)
+{
+    course_view out;
+    out.course_id = 5;
+    auto& l = out.card.emplace().lesson;
+    l.title = title;
+    l.state = display_state::open;
+    l.video.position = position;
+    return out;
+}
+
+dashboard_view home_with(std::vector<course_view> all, std::vector<library_item> items)
+{
+    dashboard_view out;
+    out.courses = std::move(all);
+    out.sentence = "Link Stepik";
+    arrange_home(home_reader(), std::move(items), out);
+    return out;
+}
+
+// A star marks a primary action.
+std::string outline_of(const dashboard_view& home)
+{
+    std::string out;
+    for (const auto& row : home.now)
+        out += (row.is_primary ? "*" : "") + row.title + " ";
+    for (const auto& c : home.courses)
+        out += c.primary == course_action::none ? "[]" : "[*]";
+    return out;
+}
+
+} // namespace
+
+TEST_CASE("the home page has one primary action: what is urgent, then the lesson, then what waits")
+{
+    const auto loops = course_with_video("loops");
+    const auto exam = item_in(0, "exam", "exam");
+    CHECK(outline_of(home_with({loops, loops}, {})) == "[*][]");
+    CHECK(outline_of(home_with({loops, course_with_video("lists", 146)}, {})) == "*lists [][]");
+    CHECK(outline_of(home_with({loops}, {exam, item_in(7, "ticket", "gig"), item_in(-1, "live", "air")})) ==
+          "*air gig loops exam []");
+    CHECK(outline_of(home_with({loops}, {item_in(12, "ticket", "gig")})) == "*gig loops []");
+    CHECK(outline_of(home_with({loops}, {item_in(13, "ticket", "gig")})) == "*loops gig []");
+    CHECK(outline_of(home_with({loops}, {item_in(2, "event", "later"), item_in(1, "event", "soon"),
+                                            item_in(3, "event", "third")})) == "*soon loops later []");
+
+    auto to_buy = loops;
+    to_buy.card->lesson.state = display_state::locked;
+    to_buy.card->lesson.link = "/buy";
+    CHECK(outline_of(home_with({to_buy}, {exam})) == "*exam []");
+    CHECK(outline_of(home_with({course_view(), to_buy}, {})) == "[][*]");
+}
+
+TEST_CASE("a ticket holder reads the venue's time, and nothing about Stepik")
+{
+    CHECK(home_with({}, {item_in(7, "ticket", "gig")}).now.at(0).when == "today at 19:00 (Moscow, UTC+3)");
+    CHECK(home_with({}, {{"tickets"}}).sentence == "Everything you own is in your library.");
+    CHECK(home_with({}, {}).sentence == "Link Stepik");
+}
+
+TEST_CASE("a recording is listed with its course, or on top for a person without that course")
+{
+    const auto talk = item_in(72, "recording", "talk");
+    const auto home = home_with({course_with_video("loops")}, {talk});
+    CHECK(outline_of(home) == "[*]");
+    CHECK(home.courses[0].recordings.at(0).when == "Access ends: 8 January at 16:00 (Novosibirsk, UTC+7)");
+    CHECK(outline_of(home_with({}, {talk})) == "*talk ");
+}
+
+TEST_CASE("the library lists every known item in its section, and each link once")
+{
+    std::string shown;
+    for (const auto& section : library_sections(
+             home_reader(), {{"purchases"}, item_in(-9, "module_completed", "old"), item_in(3, "event", "c"),
+                                {"unknown"}, item_in(1, "event", "a"), {"purchases"},
+                                item_in(-1, "module_completed", "new"), item_in(2, "event", "b")}))
+    {
+        shown += "/" + section.title + ":";
+        for (const auto& item : section.items)
+            shown += " " + item.title;
+    }
+    CHECK(shown == "/Events: a b c/Achievements: new old/More: Purchases");
+}

@@ -1,0 +1,52 @@
+#include "handlers/student/library_page.hpp"
+
+#include "handlers/student/dashboard.hpp"
+
+#include "coursegate/courses/library_items.hpp"
+#include "coursegate/slices/page_roles.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+nlohmann::json library_section_data(const library_section& section)
+{
+    nlohmann::json out{{"id", section.id}, {"heading", section.title}};
+    for (const auto& item : section.items)
+        out["items"].push_back({{"kind", item.kind}, {"label", item.label}, {"title", item.title},
+            {"when", item.when}, {"path", item.path}});
+    return out;
+}
+
+nlohmann::json library_data(
+    const localizer& tr, const dashboard_view& dashboard, std::vector<library_item> items)
+{
+    nlohmann::json out{{"here", "/library"}, {"shelves", nlohmann::json::array()},
+        {"catalog_path", slices::find_page_by_role(slices::page_role::shop).path}};
+    library_section own{"courses", tr.text(say("Courses")), {}};
+    for (const auto& c : dashboard.courses)
+        own.items.push_back({"course", c.course_id, c.progress.label, c.title,
+            c.lapse ? c.lapse->sentence : c.end, "", "/dashboard#course-" + std::to_string(c.course_id)});
+    if (!own.items.empty())
+        out["shelves"].push_back(library_section_data(own));
+    for (const auto& section : library_sections(tr, std::move(items)))
+        out[section.id == "more" ? "more" : "shelves"].push_back(library_section_data(section));
+    return out;
+}
+
+} // namespace
+
+async::task<http::response> library_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto seen_by = reader_of(who);
+    const auto dashboard = co_await load_dashboard(g, who.user_id, seen_by);
+    auto read = [&](db::transaction& tx) { return load_library_items(tx, who.user_id); };
+    auto items = co_await g.db.read_once(read);
+    const auto data = library_data(localizer(g.pages.translations(), seen_by), dashboard, std::move(items));
+    if (request.path.starts_with("/app/"))
+        co_return http::response::html(200, g.pages.render_content("library", data, seen_by).body);
+    co_return g.pages.render("library", data, seen_by);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,11 @@
+// Everything that a person owns or has achieved.
+#pragma once
+
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /library and GET /app/parts/library
+async::task<http::response> library_page(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,52 @@
+"""The home page and the library follow an event from its announcement to the end of its recording."""
+import re
+
+from support.box_office import add_person, add_show, buy
+from support.recordings import await_recording
+from support.stage import add_live_show, go_live
+
+
+def rows_about(show, page):
+    """[(kind, link)]"""
+    rows = re.findall(r'data-kind="(\w+)"(.*?)</li>', page, re.S)
+    return [(kind, re.search(r'href="([^"]+)"', row)[1]) for kind, row in rows if show["title"] in row]
+
+
+def test_ticket_holder_sees_the_ticket_and_nothing_about_stepik(school):
+    show, holder = add_show(school, hours=5), add_person(school)
+    buy(school, holder, show, quantity=2)
+    home, library = holder.get("/dashboard").split("<main")[1], holder.get("/library")
+    assert rows_about(show, home) == rows_about(show, library) == [("ticket", "/tickets")]
+    assert "(Москва, UTC+3)" in home and "Stepik" not in home and home.count('class="button"') == 1
+    assert 'href="/purchases"' in library and show["title"] not in add_person(school).get("/library")
+    school.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    assert not re.search(f"Stepik|{show['title']}", holder.get("/dashboard").split("<main")[1])
+
+
+def test_live_lesson_becomes_a_recording_of_its_course(school):
+    world, outsider = school.world, add_person(school)
+    enrolled = school.enrol()
+    school.finish(enrolled, but=len(school.lessons) - 1)
+    student = world.visitor(enrolled["email"])
+    show = add_live_show(school, kinds=(), audience="course", title="Разбор задач")
+    path = f"/live/{show['show_id']}"
+    assert rows_about(show, student.get("/dashboard")) == [("event", path)]
+    go_live(school, show)
+    assert rows_about(show, student.get("/dashboard")) == [("live", path)]
+    go_live(school, show, "over")
+    await_recording(school, show, state="failed")  # nothing was sent
+    assert rows_about(show, student.get("/dashboard")) == []
+
+    world.sql(
+        "update stage.recordings set state = 'ready', problem = null, is_told = true, retry_at = null where show_id = %s",
+        show["show_id"],
+    )
+    assert rows_about(show, student.get("/dashboard").split('class="course"')[1]) == [("recording", path)]
+    pages = ("/dashboard", "/library", "/live", "/events")
+    for page in pages:
+        row = student.get(page).split(f'href="{path}"')[1].split("</li>")[0]
+        assert re.search(r"Recording · Access ends: \d", row), page
+        assert show["title"] not in outsider.get(page)
+    world.sql("update stage.streams set ended_at = now() - interval '169 hours' where show_id = %s", show["show_id"])
+    assert [page for page in pages if path in student.get(page)] == []
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
