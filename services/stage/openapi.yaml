@@ -269,6 +269,7 @@ paths:
                 properties:
                   rules: {$ref: '#/components/schemas/ChatRules'}
                   reactions: {$ref: '#/components/schemas/ChatReactions'}
+                  pinned: {type: object, nullable: true, description: 'The pinned message, as in `messages`.'}
                   messages: {type: array, items: {$ref: '#/components/schemas/ChatMessage'}}
                   is_banned: {type: boolean}
               example:
@@ -376,6 +377,7 @@ paths:
                 properties:
                   rules: {$ref: '#/components/schemas/ChatRules'}
                   reactions: {$ref: '#/components/schemas/ChatReactions'}
+                  pinned: {type: object, nullable: true, description: 'The pinned message, as in `messages`.'}
                   messages: {type: array, items: {$ref: '#/components/schemas/ChatMessage'}}
                   bans: {type: array, items: {$ref: '#/components/schemas/ChatBan'}}
                   next_cursor: {type: string, nullable: true}
@@ -423,6 +425,44 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{id}/chat/pin:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's ID., schema: {type: string, format: uuid}}
+    put:
+      tags: [stream-chat]
+      operationId: pinChatMessage
+      x-scope: sales
+      summary: Pin a staff message above the chat, replacing the previous one
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [number]
+              properties:
+                number: {type: integer, minimum: 1}
+            example: {number: 7}
+      responses: &pin_responses
+        '204': {description: The pin was changed.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [stream-chat]
+      operationId: unpinChatMessage
+      x-scope: sales
+      summary: Unpin the message
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses: *pin_responses
   /v1/streams/{id}/messages/{number}:
     parameters:
       - {name: id, in: path, required: true, description: The show's ID., schema: {type: string, format: uuid}}
@@ -598,6 +638,7 @@ paths:
       operationId: getOwnStreamOffer
       x-scope: me
       summary: Get the product card of a stream
+      description: A product that would add nothing to what you have is not offered.
       parameters:
         - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}}
       responses:
@@ -937,6 +978,7 @@ components:
         name: {type: string, nullable: true}
         is_staff: {type: boolean}
         text: {type: string, description: Plain text.}
+        html: {type: string, nullable: true, description: The escaped text with links. Only staff messages have it.}
         sent_at: {type: string, format: date-time}
         thanks: {type: object, nullable: true, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
         is_hidden: {type: boolean, description: Only in the list for staff.}

@@ -26,6 +26,12 @@ await inBrowser('live-chat', async ({ signedIn, inMiniApp, checkPage }) => {
   assert.doesNotMatch(await row(app, 'Будет запись?').innerText(), /Команда/);
   await host.getByRole('button', { name: 'Огонь 3' }).waitFor();
   await app.locator('.chat').getByText(/^Зрители: [1-9]/).waitFor();
+  await write(host, 'Слайды: https://example.org/slides');
+  await row(app, 'Слайды').getByRole('link').waitFor();
+  await row(host, 'Слайды').getByLabel('Действия с сообщением').click();
+  await row(host, 'Слайды').getByRole('button', { name: 'Закрепить' }).click();
+  await app.locator('.chat-pinned').getByRole('link').click();
+  assert.equal(await app.evaluate(() => window.told.web_app_open_link.url), 'https://example.org/slides');
   await checkPage(app, 'app');
 
   // Without scripts the response comes in another tab, and the page with the video stays.
@@ -37,7 +43,7 @@ await inBrowser('live-chat', async ({ signedIn, inMiniApp, checkPage }) => {
   assert.equal(plain.url(), `${site}/live/${params.show}`);
 
   await row(app, 'Пишу без скриптов').waitFor();
-  await row(host, 'Пишу без скриптов').getByLabel('Скрыть или заблокировать').click();
+  await row(host, 'Пишу без скриптов').getByLabel('Действия с сообщением').click();
   await host.getByText('Правила чата и блокировки').click();
   await row(host, 'Пишу без скриптов').getByRole('button', { name: 'Заблокировать' }).click();
   await row(app, 'Пишу без скриптов').waitFor({ state: 'detached' });
@@ -47,10 +53,12 @@ await inBrowser('live-chat', async ({ signedIn, inMiniApp, checkPage }) => {
   await host.getByLabel('Только вопросы').check();
   await host.locator('.chat').getByRole('button', { name: 'Сохранить' }).click();
   await app.getByRole('status').getByText('только вопросы').waitFor();
-  await row(host, 'Будет запись?').getByLabel('Скрыть или заблокировать').click();
+  await row(host, 'Будет запись?').getByLabel('Действия с сообщением').click();
   await checkPage(host, 'studio');
   await host.getByRole('button', { name: 'Разблокировать' }).click();
   await host.getByRole('button', { name: 'Разблокировать' }).waitFor({ state: 'detached' });
+  await host.getByRole('button', { name: 'Открепить' }).click();
+  await app.locator('.chat-pinned').waitFor({ state: 'hidden' });
   await write(app, 'Понятно');
   await app.getByRole('alert').getByText('только вопросы').waitFor();
   assert.equal(await app.getByLabel('Сообщение в чат').inputValue(), 'Понятно');

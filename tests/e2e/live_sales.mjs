@@ -2,12 +2,29 @@
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , what] = process.argv.slice(2);
+const [site, images, what] = process.argv.slice(2);
 const params = JSON.parse(what);
 const button = (page, name) => page.getByRole('button', { name, exact: true });
 const card = (page, text) => page.locator('[data-offer]').filter({ hasText: text, visible: true });
 const markVideo = (page) => page.evaluate(() => { window.picture = document.querySelector('video'); });
 const assertVideoKept = async (page) => assert.ok(await page.evaluate(() => window.picture.isConnected), 'the player was replaced');
+
+// The video, the offer and the chat's field fit a phone's screen, uncovered, and the tip form is below it.
+async function assertFillsPhone(page, name) {
+  const original = page.viewportSize();
+  for (const [width, height] of [[390, 844], [320, 700], [844, 390], [667, 375]]) {
+    await page.setViewportSize({ width, height });
+    await page.evaluate(() => window.scrollTo(0, 0));
+    await page.screenshot({ path: `${images}/live-phone-${name}-${width}.png`, scale: 'css' });
+    const misplaced = await page.evaluate(() => ['.live-player', '[data-offer]', '.chat-composer', '.chat'].filter((selector) => {
+      const { top, bottom, left, right } = document.querySelector(selector).getBoundingClientRect();
+      return top < 0 || right > window.innerWidth || !document.elementFromPoint((left + right) / 2, bottom - 2)?.closest(selector);
+    }));
+    assert.deepEqual(misplaced, [], `${name} at ${width} px`);
+    if (name === 'app') assert.ok((await page.locator('[data-thanks]').boundingBox()).y >= height); // the other viewer is banned, and cannot tip
+  }
+  await page.setViewportSize(original);
+}
 
 async function payInvoice(app) {
   const { slug } = await (await app.waitForFunction(() => window.told.web_app_open_invoice)).jsonValue();
@@ -32,6 +49,12 @@ await inBrowser('live-money', async ({ signedIn, inMiniApp, checkPage }) => {
   await tab.waitForURL(`**/shop/*?from=${params.source}`);
   await tab.close();
   await assertVideoKept(viewer);
+  await assertFillsPhone(viewer, 'site');
+  await card(app, 'Весь курс').waitFor();
+  await assertFillsPhone(app, 'app');
+  await app.locator('[data-offer] summary').click();
+  await app.getByRole('link', { name: 'Купить' }).waitFor({ state: 'hidden' }); // until the next offer
+  assert.ok((await app.getByRole('log').boundingBox()).height > 300);
 
   await button(author, 'Убрать карточку').waitFor(); // the response to the author's form replaces the list below
   await author.getByText('Показать другой товар').click();
@@ -55,7 +78,7 @@ await inBrowser('live-money', async ({ signedIn, inMiniApp, checkPage }) => {
   await viewer.getByRole('log').getByRole('listitem').filter({ hasText: /Олег С\. 50\s. Лучший эфир/u }).waitFor();
   await app.getByRole('heading', { name: 'Оплачено. Спасибо!' }).waitFor();
   await app.getByRole('link', { name: 'Вернуться: «Живой урок»' }).click();
-  await card(app, 'Курс с наставником').waitFor();
+  await app.locator('[data-offer*="Курс с наставником"][hidden]').waitFor({ state: 'attached' }); // the buyer has it now
 
   await author.locator('[data-bought]').filter({ hasText: /: 2\s*1\s500\s₽ \+ 900\s★/ }).waitFor();
   await checkPage(author, 'studio');

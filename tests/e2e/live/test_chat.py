@@ -81,6 +81,27 @@ def test_messages_and_reactions_arrive_once_in_batches(school, show, anna, host)
     assert [m["number"] for m in caught_up["messages"]] == [1, 2], caught_up
 
 
+def test_only_staff_messages_have_links_and_can_be_pinned(school, show, anna, host):
+    world, pin = school.world, f"/v1/streams/{show['show_id']}/chat/pin"
+    text = "<b> https://example.org/a, https://example.org@evil.example"
+    link = '<a target="_blank" href="https://example.org/a" rel="nofollow noreferrer">https://example.org/a</a>'
+    assert send_message(host, show, text)["message"]["html"] == f"&lt;b&gt; {link}, https://example.org@evil.example"
+    assert send_message(anna, show, text)["message"]["html"] is None
+    assert "error" in moderate(host, show, pin="2") and expect_rejection(moderate, anna, show, pin="1")
+    world.gateway("PUT", pin, {"number": 1}, expect=(204,))
+    world.sql(
+        "select stage.append_message(%s, %s, false, 'раз', null) from generate_series(1, 200)", show["show_id"], anna.id
+    )
+    latecomer = Reader(school, anna, show)
+    wait_for_batch(latecomer, "the pin outlives the list", lambda r: r.batch["pinned"] and 1 not in r.shown)
+    assert anna.get(f"/live/{show['show_id']}").count(link) == 1
+    world.gateway("DELETE", pin, expect=(204,))
+    assert link not in anna.get(f"/live/{show['show_id']}")
+    assert "error" not in moderate(host, show, pin="1")
+    moderate(host, show, hide="1")
+    assert link not in anna.get(f"/live/{show['show_id']}")
+
+
 def test_moderation_and_rate_limits(school, show, anna, troll, host):
     reader = Reader(school, anna, show)
     send_message(anna, show, "Привет")

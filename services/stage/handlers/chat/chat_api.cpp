@@ -52,6 +52,15 @@ site::stored_response put_chat_rules(
     return {204, ""};
 }
 
+site::stored_response change_chat_pin(
+    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
+{
+    const auto s = stream_for_moderation(tx, request, who);
+    pin_message(tx, who.as_actor(request), s,
+        request.method == "PUT" ? std::optional(body.integer("number")) : std::nullopt);
+    return {204, ""};
+}
+
 site::stored_response delete_message(
     db::transaction& tx, const http::request& request, const visitor& who, site::body_reader&)
 {
@@ -100,7 +109,7 @@ async::task<http::response> list_chat_messages_for_staff(
             limit, std::identity(), [](const nlohmann::json& m) { return m.at("number").dump(); });
         const auto chat = load_chat_snapshot(tx, {s.show_id, who.user_id, true});
         out.update({{"rules", chat.at("rules")}, {"reactions", chat.at("reactions")},
-            {"bans", site::json_of(list_chat_bans(tx, s.course_id))}});
+            {"pinned", chat.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, s.course_id))}});
         return out;
     };
     const auto chat = co_await ctx.db.snapshot(read);
@@ -121,6 +130,8 @@ std::vector<site::inner_route> chat_api_routes(const context& ctx)
         {"POST", "/v1/me/streams/{id}/reactions", write(post_reactions)},
         {"GET", "/v1/streams/{id}/chat", by(list_chat_messages_for_staff)},
         {"PUT", "/v1/streams/{id}/chat/rules", write(put_chat_rules)},
+        {"PUT", "/v1/streams/{id}/chat/pin", write(change_chat_pin)},
+        {"DELETE", "/v1/streams/{id}/chat/pin", write(change_chat_pin)},
         {"DELETE", "/v1/streams/{id}/messages/{number}", write(delete_message)},
         {"POST", "/v1/streams/{id}/bans", write(create_chat_ban)},
         {"DELETE", "/v1/streams/{id}/bans/{ban_id}", write(delete_chat_ban)},

@@ -115,6 +115,10 @@ nlohmann::json submit_moderation_form(
     const auto by = who.as_actor(request);
     if (f.text_if_sent("hide"))
         hide_message(tx, by, s, f.id("hide"));
+    else if (f.text_if_sent("pin"))
+        pin_message(tx, by, s, f.id("pin"));
+    else if (f.text_if_sent("unpin"))
+        pin_message(tx, by, s, std::nullopt);
     else if (f.text_if_sent("ban"))
         ban_sender(tx, by, s, f.id("ban"));
     else if (const auto ban_id = f.text_if_sent("lift"))

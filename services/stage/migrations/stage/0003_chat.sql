@@ -6,8 +6,9 @@ create table chats (
     show_id uuid primary key,
     slow_seconds integer not null default 0 check (slow_seconds between 0 and 600),
     is_questions_only boolean not null default false,
+    pinned_number integer, -- a message of the staff
     last_number integer not null default 0,
-    is_changed boolean not null default false, -- a message was added or hidden since the batch `n`
+    is_changed boolean not null default false, -- a message was added, hidden or pinned since the batch `n`
     n bigint not null default 0, -- the newest closed batch
     closed_at timestamptz not null default now() - interval '1 minute',
     closed_number integer not null default 0, -- `last_number` when that batch was closed
@@ -24,6 +25,7 @@ create table messages (
     name text, -- chat_name() at that time
     is_staff boolean not null,
     text text not null,
+    html text, -- the text with clickable links; only for staff
     once uuid, -- the form's idempotency key
     order_id uuid unique, -- set for a tip
     currency text,
@@ -75,8 +77,15 @@ create view chat_personal_data as
 -- A message as every viewer may read it.
 create function message_json(m messages) returns jsonb language sql stable as $$
     select jsonb_build_object('number', m.number, 'speaker', m.speaker, 'name', m.name, 'is_staff', m.is_staff,
-        'text', m.text, 'sent_at', to_char(m.sent_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
+        'text', m.text, 'html', m.html,
+        'sent_at', to_char(m.sent_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
         'thanks', case when m.amount is not null then jsonb_build_object('currency', m.currency, 'amount', m.amount) end)
+$$;
+
+-- Null if nothing is pinned, or the message has been hidden.
+create function pinned_message(show uuid) returns jsonb language sql stable as $$
+    select stage.message_json(m) from stage.chats c join stage.messages m using (show_id)
+    where c.show_id = show and m.number = c.pinned_number and m.hidden_in is null
 $$;
 
 -- Staff have their whole name. A viewer has one word of letters and an initial, so that a name can imitate neither the
@@ -121,19 +130,20 @@ $$;
 
 -- The caller holds the chat's lock.
 create function append_message(show uuid, person uuid, staff boolean, words text, form_key uuid,
-    paid_by uuid default null, paid_in text default null, paid text default null) returns messages language sql as $$
+    paid_by uuid default null, paid_in text default null, paid text default null,
+    linked text default null) returns messages language sql as $$
     with c as (update stage.chats set last_number = last_number + 1, is_changed = true where show_id = show returning *)
-    insert into stage.messages (show_id, number, batch, user_id, speaker, name, is_staff, text, once, order_id, currency, amount)
+    insert into stage.messages (show_id, number, batch, user_id, speaker, name, is_staff, text, once, order_id, currency, amount, html)
     select show, c.last_number, c.n + 1, person,
         coalesce((select min(speaker) from stage.messages where user_id = person and show_id = show and not is_anonymous),
             c.last_number),
-        stage.chat_name(person, staff), staff, words, form_key, paid_by, paid_in, paid
+        stage.chat_name(person, staff), staff, words, form_key, paid_by, paid_in, paid, linked
     from c returning *
 $$;
 
 -- Returns the message, or why it was rejected. The same key with the same text returns the original message.
 create function post_chat_message(show uuid, person uuid, staff boolean, words text, form_key uuid,
-    out message jsonb, out refusal text, out seconds integer) language plpgsql as $$
+    linked text default null, out message jsonb, out refusal text, out seconds integer) language plpgsql as $$
 declare
     c stage.chats := stage.lock_chat(show);
     own record;
@@ -155,7 +165,7 @@ begin
         when c.slow_seconds > 0 and seconds > 0 then 'slow'
         when own.recent >= 5 then 'fast' end;
     if refusal is null then
-        message := stage.message_json(stage.append_message(show, person, staff, words, form_key));
+        message := stage.message_json(stage.append_message(show, person, staff, words, form_key, linked => linked));
     end if;
 end $$;
 
@@ -242,6 +252,7 @@ begin
         order by m.batch desc, number desc limit 200) newest;
     is_whole := wanted = 0 or jsonb_array_length(shown) = 200;
     batch := c.head || jsonb_build_object('n', c.n, 'last', c.closed_number, 'is_whole', is_whole, 'messages', shown,
+        'pinned', stage.pinned_message(show),
         'hidden', array(select number from stage.messages
             where not is_whole and show_id = show and hidden_in between wanted and c.n order by number));
 end $$;

@@ -23,6 +23,12 @@ function formatTip({ amount, currency }) {
   return style ? number : `${number} ${currency === 'XTR' ? '★' : currency}`;
 }
 
+// Only staff messages have `html`, which the server has escaped.
+function showText(element, { html, text }) {
+  if (html) element.innerHTML = html;
+  else element.textContent = text;
+}
+
 // The list of messages, in the order of their numbers.
 class MessageList {
   constructor(chat) {
@@ -39,7 +45,7 @@ class MessageList {
     row.classList.toggle('by-staff', message.is_staff);
     row.querySelector('b').textContent = message.name ?? this.chat.dataset.nameless.replace('#', message.speaker);
     row.querySelector('.chat-sum').textContent = message.thanks ? formatTip(message.thanks) : '';
-    row.querySelector('.chat-words').textContent = message.text;
+    showText(row.querySelector('.chat-words'), message);
     for (const button of row.querySelectorAll('button')) button.value = message.number;
     const height = this.list.offsetHeight;
     this.list.insertBefore(row, next ?? null);
@@ -129,6 +135,7 @@ class Chat {
     form.querySelector('output')?.replaceChildren(response.error ? '' : this.root.dataset.saved);
     if (response.bans !== undefined) this.root.querySelector('[data-bans]').innerHTML = response.bans;
     if (!response.error && pressed?.name) this.log.scroller.focus({ preventScroll: true }); // the pressed button goes away
+    if (pressed?.name === 'pin') pressed.closest('details').open = false;
     if (!response.message) return;
     if (response.message.number > (this.last ?? 0)) this.log.add(response.message); // else a batch has brought it, or hidden it
     this.log.scroller.scrollTop = 0;
@@ -148,6 +155,15 @@ class Chat {
     const line = this.root.querySelector(`[data-rule=${name}]`);
     if (line.hidden === isActive) line.hidden = !isActive;
     return line;
+  }
+
+  showPinned(message) {
+    const box = this.root.querySelector('.chat-pinned');
+    const text = box.querySelector('span');
+    box.hidden = !message;
+    if (!message || Number(text.dataset.number) === message.number) return;
+    text.dataset.number = message.number;
+    showText(text, message);
   }
 
   applyRules(rules) {
@@ -193,6 +209,7 @@ class Chat {
     this.log.applyBatch(batch);
     this.reactions.applyBatch(batch);
     this.applyRules(batch.rules);
+    this.showPinned(batch.pinned);
     const viewers = this.root.querySelector('[data-viewers]');
     viewers.hidden = batch.state === 'over';
     viewers.lastElementChild.textContent = batch.viewers.toLocaleString(language());

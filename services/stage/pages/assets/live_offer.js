@@ -15,9 +15,12 @@ function formatPrice(parts, currency) {
 }
 
 function renderCard(card, offer) {
-  if (JSON.parse(card.dataset.offer)?.path !== offer?.path) card.querySelector('[data-purchase]').hidden = true;
+  if (JSON.parse(card.dataset.offer)?.path !== offer?.path) {
+    card.querySelector('[data-purchase]').hidden = true;
+    card.open = true; // the viewer has collapsed another offer
+  }
   card.dataset.offer = JSON.stringify(offer);
-  card.hidden = !offer;
+  card.hidden = !offer || card.dataset.redundant.includes(offer.path.split('?')[0]);
   if (!offer) return;
   const each = (selector, change) => card.querySelectorAll(selector).forEach(change);
   const write = (selector, text) => each(selector, (one) => { if (one.textContent !== text) one.textContent = text; });

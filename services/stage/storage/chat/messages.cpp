@@ -2,9 +2,12 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/plain_text.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/texts/localizer.hpp"
+
+#include <boost/algorithm/string/replace.hpp>
 
 namespace coursegate::stage {
 
@@ -13,7 +16,7 @@ BOOST_DESCRIBE_STRUCT(batch_poll_result, (), (batch, is_ahead))
 namespace {
 
 constexpr db::statement call_post_chat_message{
-    "stage.call_post_chat_message", "select * from stage.post_chat_message($1, $2, $3, $4, $5)"};
+    "stage.call_post_chat_message", "select * from stage.post_chat_message($1, $2, $3, $4, $5, $6)"};
 constexpr db::statement call_add_tip_message{
     "stage.call_add_thanks_message", "select stage.add_tip_message($1, $2, $3, $4, $5, $6, $7)"};
 constexpr db::statement call_add_reactions{
@@ -22,6 +25,7 @@ constexpr db::statement call_poll_chat_batch{
     "stage.call_batch_from", "select * from stage.poll_chat_batch($1, $2)"};
 constexpr db::statement select_chat{"stage.select_chat", R"(
     select jsonb_build_object('rules', stage.chat_rules($1), 'reactions', stage.reaction_totals($1),
+        'pinned', stage.pinned_message($1),
         'is_banned', stage.is_banned($1, $2), 'messages', coalesce(jsonb_agg(one order by number), '[]')) as chat
     from (select number, stage.message_json(m) as one from stage.messages m
           where show_id = $1 and hidden_in is null order by number desc limit 50) newest)"};
@@ -41,7 +45,7 @@ constexpr db::statement hide_messages_everywhere{"stage.hide_messages_everywhere
     select stage.hide_messages(show_id, null, $1)
     from (select distinct show_id from stage.messages where user_id = $1 order by show_id) written)"};
 constexpr db::statement erase_chat_rows{"stage.erase_chat_rows", R"(
-    with said as (update stage.messages set user_id = null, name = null, text = '' where user_id = $1),
+    with said as (update stage.messages set user_id = null, name = null, text = '', html = null where user_id = $1),
     tapped as (update stage.taps set user_id = null where user_id = $1)
     update stage.bans set name = null where user_id = $1)"};
 constexpr db::statement delete_retained_bans{"stage.delete_retained_bans", R"(
@@ -84,7 +88,11 @@ nlohmann::json add_chat_message(
     const auto message = site::validate_form_line(text, "text", max_message_length);
     if (message.empty())
         throw site::validation_error("text", texts::say("Enter some text first."));
-    const auto rows = tx.exec(call_post_chat_message, by.show_id, by.user_id, by.is_staff, message, once);
+    std::optional<std::string> html;
+    if (by.is_staff) // a link opens in another tab, so that the video continues
+        html = boost::replace_all_copy(site::plain_text_to_html(message), "<a ", "<a target=\"_blank\" ");
+    const auto rows =
+        tx.exec(call_post_chat_message, by.show_id, by.user_id, by.is_staff, message, once, html);
     if (const auto why = db::get_optional<std::string>(rows[0], "refusal"))
         throw chat_error(*why, db::get_optional<int>(rows[0], "seconds").value_or(0));
     return nlohmann::json::parse(db::get<std::string>(rows[0], "message"));

@@ -42,7 +42,7 @@ void add_tip_message(db::transaction& tx, const base::uuid& show_id, const base:
 void add_reactions(db::transaction& tx, const chat_participant& by, const std::vector<std::int64_t>& counts,
     const base::uuid& once);
 
-// For a page: {rules, reactions, is_banned, messages}, with the last 50 messages.
+// For a page: {rules, reactions, is_banned, pinned, messages}, with the last 50 messages.
 nlohmann::json load_chat_snapshot(db::transaction& tx, const chat_participant& reader);
 
 // For staff: up to `limit` messages after the number `after`, each with `is_hidden`.

@@ -4,6 +4,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -14,8 +15,10 @@ namespace {
 constexpr db::statement call_lock_chat{"stage.call_lock_chat", "select * from stage.lock_chat($1)"};
 constexpr db::statement update_chat_rules{"stage.update_chat_rules",
     "update stage.chats set slow_seconds = $2, is_questions_only = $3 where show_id = $1"};
+constexpr db::statement update_pinned_message{"stage.update_pinned_message", R"(
+    update stage.chats set pinned_number = $2, is_changed = true where show_id = $1 and pinned_number is distinct from $2)"};
 constexpr db::statement select_sender{"stage.select_writer",
-    "select user_id, is_staff from stage.messages where show_id = $1 and number = $2::bigint"};
+    "select user_id, is_staff, hidden_in from stage.messages where show_id = $1 and number = $2::bigint"};
 constexpr db::statement call_hide_messages{
     "stage.call_hide_messages", "select stage.hide_messages($1, $2, $3) as hidden"};
 constexpr db::statement insert_ban{"stage.insert_ban", R"(
@@ -67,6 +70,20 @@ void hide_message(db::transaction& tx, const site::actor& by, const stream& s, s
     lock_and_find_sender(tx, s, number);
     if (db::get<std::int64_t>(tx.exec(call_hide_messages, s.show_id, number, std::nullopt)[0], "hidden") > 0)
         site::write_audit(tx, "stage", by, "stream.hide", s.audit_target(), {{"number", number}}, nullptr);
+}
+
+void pin_message(
+    db::transaction& tx, const site::actor& by, const stream& s, std::optional<std::int64_t> number)
+{
+    if (number) {
+        const auto message = lock_and_find_sender(tx, s, *number);
+        if (!db::get<bool>(message, "is_staff") || !message["hidden_in"].is_null())
+            throw site::validation_error(
+                "number", texts::say("Only a visible message from the course team can be pinned."));
+    }
+    if (tx.exec(update_pinned_message, s.show_id, number).affected_rows() > 0)
+        site::write_audit(
+            tx, "stage", by, "stream.pin", s.audit_target(), nullptr, {{"number", site::json_of(number)}});
 }
 
 chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number)

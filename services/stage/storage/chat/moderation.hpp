@@ -38,6 +38,10 @@ void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s,
 // Throws `request_error` (not_found) if the chat has no such message.
 void hide_message(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number);
 
+// Replaces the pinned message; nullopt unpins. Throws `request_error` if there is no such visible message of the staff.
+void pin_message(
+    db::transaction& tx, const site::actor& by, const stream& s, std::optional<std::int64_t> number);
+
 // Bans the message's sender from all chats of the course, and hides their messages in this chat. They can still watch.
 // Throws `request_error` if there is no such message, or staff wrote it.
 chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number);
