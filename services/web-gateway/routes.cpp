@@ -9,6 +9,7 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/courses_api.hpp"
 #include "handlers/catalog/free_lesson_pages.hpp"
+#include "handlers/catalog/lesson_description_pages.hpp"
 #include "handlers/catalog/lesson_links_page.hpp"
 #include "handlers/catalog/media_api.hpp"
 #include "handlers/catalog/media_import_pages.hpp"
@@ -87,6 +88,8 @@
 #include "handlers/student/free_lesson.hpp"
 #include "handlers/student/lesson.hpp"
 #include "handlers/student/lesson_link.hpp"
+#include "handlers/student/lesson_search.hpp"
+#include "handlers/student/library_page.hpp"
 #include "handlers/student/mini_app.hpp"
 #include "handlers/student/mini_app_auth.hpp"
 #include "handlers/student/player.hpp"
@@ -232,6 +235,10 @@ std::vector<http::route> routes(gateway& g)
             tools(courses, access_level::course_staff, right::course, put_subscription_route)},
         {"PUT", "/v1/courses/{course_id}/lessons/{lesson_id}/media",
             tools(courses, access_level::course_staff, right::course, put_lesson_media_route), list_limit},
+        {"GET", "/v1/courses/{course_id}/lessons/{lesson_id}/description",
+            tools(read, access_level::course_staff, right::course, lesson_description_route)},
+        {"PUT", "/v1/courses/{course_id}/lessons/{lesson_id}/description",
+            tools(courses, access_level::course_staff, right::course, put_description_route), text_limit},
         {"GET", "/v1/courses/{course_id}/media",
             tools(read, access_level::course_staff, right::course, media_route)},
         {"PUT", "/v1/courses/{course_id}/media",
@@ -344,6 +351,7 @@ std::vector<http::route> routes(gateway& g)
 
         // Pages
         {"GET", "/", open(home_page)},
+        {"GET", "/library", with_session_auth(g, library_page)},
         {"GET", "/dashboard", with_session_auth(g, dashboard_page)},
         {"GET", "/dashboard/courses", with_session_auth(g, courses_fragment)},
         {"GET", "/dashboard/moves", with_session_auth(g, change_stream)},
@@ -393,6 +401,7 @@ std::vector<http::route> routes(gateway& g)
 
         // A lesson and its video
         {"GET", "/go/{course_id}/{lesson_id}", with_session_auth(g, lesson_link_page)},
+        {"GET", "/lessons", with_session_auth(g, lesson_search_page)},
         {"GET", "/lessons/{id}", with_session_auth(g, lesson_page)},
         {"POST", "/lessons/{id}/watch", with_session_auth(g, watch_form)},
         {"GET", "/play/{secret_id}", open(play_route)},
@@ -470,16 +479,20 @@ std::vector<http::route> routes(gateway& g)
 
         // The Mini App: a shell inside Telegram, and the parts it shows
         {"GET", "/app", open(app_shell)},
+        {"GET", "/app/lessons", open(app_shell)},
         {"GET", "/app/lessons/{id}", open(app_shell)},
         {"GET", "/app/watch/{id}/{part}", open(app_shell)},
         {"GET", "/app/finished/{course_id}", open(app_shell)},
         {"GET", "/app/free/{course_id}/{lesson_id}", open(app_shell)},
+        {"GET", "/app/library", open(app_shell)},
         {"GET", "/app/profile", open(app_shell)},
         {"POST", "/app/session", open(app_session_route)},
         {"POST", "/app/session/end", with_mini_app_auth(g, app_sign_out_form)},
         {"GET", "/app/parts/dashboard", with_mini_app_auth(g, app_courses_fragment)},
+        {"GET", "/app/parts/lessons", with_mini_app_auth(g, lesson_search_page)},
         {"GET", "/app/parts/lessons/{id}", with_mini_app_auth(g, app_lesson_fragment)},
         {"GET", "/app/parts/finished/{course_id}", with_mini_app_auth(g, app_completion_fragment)},
+        {"GET", "/app/parts/library", with_mini_app_auth(g, library_page)},
         {"GET", "/app/parts/profile", with_mini_app_auth(g, mini_app_profile_fragment)},
         {"GET", "/app/moves", with_mini_app_auth(g, change_stream)},
         {"POST", "/app/dashboard/check", with_mini_app_auth(g, app_refresh_progress_form)},
@@ -543,6 +556,10 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::course, free_lessons_page)},
         {"POST", "/admin/courses/{course_id}/free-lessons",
             with_staff_auth(g, right::free_access, free_lessons_form)},
+        {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/description",
+            with_staff_auth(g, right::course, lesson_description_page)},
+        {"POST", "/admin/courses/{course_id}/lessons/{lesson_id}/description",
+            with_staff_auth(g, right::course, lesson_description_form), text_limit},
         {"GET", "/admin/courses/{course_id}/rules", with_staff_auth(g, right::course, rules_page)},
         {"POST", "/admin/courses/{course_id}/rules", with_staff_auth(g, right::course, rule_form)},
 

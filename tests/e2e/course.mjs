@@ -72,7 +72,16 @@ async function connectFirstCourse(page, checkPage) {
     await page.reload();
   }
   await checkPage('free-lessons');
+  const freePath = await watch.getAttribute('href');
+  await page.getByRole('link', { name: 'Videos', exact: true }).click();
+  await page.locator(`#lesson-${freePath.split('/').at(-1)}`).getByRole('link', { name: 'Description' }).click();
+  await page.getByLabel('Lesson description').fill('Download the [slides](https://example.org/slides).');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('Saved.').waitFor();
+  await checkPage('description');
+  await page.getByRole('link', { name: 'Free lessons' }).click();
   await watch.click();
+  await page.getByRole('link', { name: 'slides' }).waitFor();
   await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
   await checkPage('free-lesson');
 

@@ -94,6 +94,23 @@ async function pollUntil(what, probe) {
   throw new Error(`in vain: ${what}`);
 }
 
+// A buyer without Stepik finds a lesson by its title, and asks a question there.
+async function askAtFoundLesson(frame, checkPage) {
+  await frame.getByRole('link', { name: 'Home', exact: true }).first().click();
+  await heading(frame, 'Home');
+  const title = await frame.locator('.plan [data-state=open] .title').first().textContent();
+  await frame.getByRole('searchbox').fill(title.toUpperCase());
+  await frame.getByRole('searchbox').press('Enter');
+  await heading(frame, 'Search lessons');
+  await checkPage(frame, 'search');
+  await frame.getByRole('link', { name: title }).first().click();
+  await frame.getByRole('link', { name: 'Ask a question' }).click();
+  await frame.getByLabel('Your question').fill('Where are the slides?');
+  await frame.getByRole('button', { name: 'Send' }).click();
+  await heading(frame, 'Your question');
+  await frame.getByText(`Lesson: ${title}`).waitFor();
+}
+
 // From /start to a bought video that plays; returns the taps after /start. Telegram's sheet "Pay" is one of them.
 async function checkGuestPurchase(page, user, watchesFirst, checkPage) {
   let taps = 0;
@@ -122,6 +139,7 @@ async function checkGuestPurchase(page, user, watchesFirst, checkPage) {
   await plays();
   assert.ok(await frame.locator('#existing-account-hint').isHidden());
   await checkPage(frame, 'bought');
+  if (watchesFirst) await askAtFoundLesson(frame, checkPage);
   return taps;
 }
 
@@ -160,7 +178,7 @@ async function checkSupportQuestions(page, { guest }, checkPage) {
   await page.getByText('Yes, from Stepik.').waitFor();
 
   const frame = await open(page, '/app', initData(bot, guest));
-  await frame.getByRole('link', { name: 'Get help' }).click();
+  await frame.getByRole('link', { name: 'Help', exact: true }).click();
   await frame.getByText('Is there a certificate?').waitFor();
   await checkPage(frame, 'help');
   await frame.getByRole('link', { name: 'Contact support' }).click();
@@ -204,9 +222,9 @@ try {
     // The dashboard, in Telegram's colors and inside what the device leaves free.
     const data = initData(bot, student.telegram);
     const frame = await open(page, '/app', data, 'dark');
-    await heading(frame, 'My courses');
+    await heading(frame, 'Home');
     assert.equal(await frame.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(23, 33, 43)');
-    assert.deepEqual(await frame.evaluate(() => [getComputedStyle(document.body).paddingTop, getComputedStyle(document.body)
+    assert.deepEqual(await frame.evaluate(() => [getComputedStyle(document.body).paddingTop, getComputedStyle(document.querySelector(innerWidth < 960 ? '.bar' : 'body'))
       .paddingBottom]), ['10px', '20px']);
     assert.equal(await frame.evaluate(() => window.location.hash), '', 'Telegram\'s word stays in the address');
     assert.deepEqual(await page.context().cookies(), [], 'the app sets cookies');
@@ -230,13 +248,13 @@ try {
     await frame.locator('.card').getByRole('button', { name: /^Watch/ }).click();
     await frame.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
     await backButton.click();
-    await heading(frame, 'My courses');
+    await heading(frame, 'Home');
 
     // Its own page: watch by the main button, once for each press; back by Telegram's.
     assert.ok(await backButton.isHidden());
     await unfold(lesson);
     await lesson.locator('.title').click();
-    await frame.getByRole('heading', { name: 'My courses' }).waitFor({ state: 'detached' }); // it has a button "Watch", too
+    await frame.getByRole('heading', { name: 'Home', exact: true }).waitFor({ state: 'detached' }); // it has a button "Watch", too
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
     await checkPage(frame, 'lesson');
     assert.equal(await mainButton.textContent(), 'Watch');
@@ -250,7 +268,7 @@ try {
     await frame.evaluate((src) => { document.querySelector('iframe.player').src = `${src}?again`; }, link);
     await player.getByText('This video link has expired').waitFor();
     await backButton.click();
-    await heading(frame, 'My courses');
+    await heading(frame, 'Home');
     await backButton.waitFor({ state: 'hidden' });
 
     // Loaded again where he was: the session goes on; the same launch once more too.
@@ -259,7 +277,7 @@ try {
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
     await frame.evaluate(() => window.location.reload());
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
-    await heading(await open(page, '/app', data), 'My courses');
+    await heading(await open(page, '/app', data), 'Home');
 
     // What is elsewhere is opened by Telegram.
     const opened = await open(page, '/app', initData(bot, student.telegram, `lesson_${student.lesson}`)); // and a deep link
@@ -274,12 +292,12 @@ try {
     await guest.getByRole('button', { name: 'Decline' }).click();
     await guest.getByText('You do not have guest access to any course.').waitFor();
     await guest.getByRole('link', { name: 'Go to videos' }).click();
-    await heading(guest, 'My courses');
+    await heading(guest, 'Home');
     const invited = await open(page, `/app${new URL(student.link).pathname}`, initData(bot, student.guest));
     await invited.getByRole('heading', { name: /^You are invited to/ }).waitFor();
     await checkPage(invited, 'invite');
     await invited.getByRole('button', { name: 'Accept invitation' }).click();
-    await heading(invited, 'My courses');
+    await heading(invited, 'Home');
 
     // The bot's "watch": signed in, and playing at once.
     const watching = await open(page, `/app/watch/${student.lesson}/1`, initData(bot, student.telegram));
@@ -293,11 +311,14 @@ try {
     await watching.getByLabel('Language').selectOption('uk');
     await watching.getByRole('button', { name: 'Save' }).first().click();
     await heading(watching, 'Профіль');
+    assert.deepEqual(await watching.locator('.bar a').allTextContents(), ['Головна', 'Моє', 'Каталог', 'Допомога', 'Профіль']);
+    assert.equal(await watching.locator('.bar [aria-current]').textContent(), 'Профіль');
     assert.equal(await watching.evaluate(() => document.documentElement.lang), 'uk');
     const over = initData(bot, student.telegram);
     const leaving = await open(page, '/app/profile', over);
     await leaving.getByRole('button', { name: 'Вийти' }).click();
     await heading(leaving, 'Ви вийшли');
+    assert.ok(await leaving.locator('.bar').isHidden());
     await heading(await open(page, '/app', over), 'You are signed out');
 
     // Failed sign-ins show what to do.

@@ -46,6 +46,7 @@ PARAMETERS = {
     "/admin/sales/products/": "{product}",
     "/admin/students/": "{student}",
     "/admin/students/{id}/site/": "{course}",
+    "/admin/courses/{course_id}/lessons/": "{lesson}",
     "/admin/students/{id}/site/{course_id}/": "{lesson}",
     "/admin/students/imports/": "{import}",
     "/admin/trouble/redrives/": "{redrive}",

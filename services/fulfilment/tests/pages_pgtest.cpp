@@ -140,10 +140,18 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
 
     const auto taken = o.lease_tasks_as(o.wanda).at(0);
     CHECK(taken.lesson_id == 501);
+    const auto* on_home = "select coalesce(min(title || ' ' || path), '') from fulfilment.v_home_items";
+    CHECK(o.query_value(on_home).empty());
     o.send_report(o.wanda, taken, report_kind::done, "Use for.");
+    CHECK(o.query_value(on_home) == "Loops /work?task=" + first);
+    CHECK(o.query_value("select string_agg(distinct kind, ' ') from fulfilment.v_library_items") ==
+          "homework_package submissions");
     const auto form =
         o.query_value("select reply_path from fulfilment.v_lesson_tasks where answer = 'Use for.'");
     CHECK_THAT(o.get_page(o.anna, sent), Contains("reply_to=" + first) && Contains("/lessons/501?course=5"));
+    CHECK_THAT(
+        o.get_page(o.anna, sent), Contains("/help/ask?course=5&amp;lesson=501&amp;homework=" +
+                                           o.query_value("select number from fulfilment.tasks") + "\""));
     CHECK_THAT(o.get_page(o.anna, form), Contains("name=\"reply_to\"") && !Contains("name=\"lesson\""));
     CHECK_THAT(send(o.anna, {{"reply_to", first}}).text, Contains("id=\"words-wrong\""));
     o.sell_package({o.clara.user_id, "UTC"});
@@ -155,6 +163,7 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
     o.redirect_target(send(o.anna, {{"reply_to", first}, {"words", "Why not while?"}}));
     const auto reply = o.lease_tasks_as(o.wanda).at(0);
     CHECK(reply.reply_to == taken.task_id);
+    CHECK(o.query_value(on_home).empty());
     CHECK(reply.address == taken.address);
     CHECK(
         o.query_value(

@@ -19,9 +19,13 @@ namespace {
 
 using entry = std::pair<std::string_view, update_handler>;
 
-constexpr std::array<entry, 15> commands{{
+constexpr std::array<entry, 19> commands{{
+    {"catalog", show_catalog},
     {"start", handle_start},
     {"help", show_help},
+    {"home", show_courses},
+    {"library", show_library},
+    {"profile", show_profile},
     {"courses", show_courses},
     {"my", show_my_videos},
     {"why", show_locked_lessons},
@@ -38,7 +42,10 @@ constexpr std::array<entry, 15> commands{{
 }};
 
 // Keyed by the part of a button's data before the first _.
-constexpr std::array<entry, 17> buttons{{
+constexpr std::array<entry, 20> buttons{{
+    {"home", show_courses},
+    {"library", show_library},
+    {"profile", show_profile},
     {"courses", show_courses},
     {"back", show_modules},
     {"sec", show_module},
@@ -138,7 +145,7 @@ update_handler handler_for(const bot_context& ctx, update_context& t)
     if (u.is_group)
         return nullptr;
     // Accept a mailed code without an active prompt: the person may have used other screens until the email came.
-    return !t.account && is_verification_code(u.text) ? handle_linking_input : show_help;
+    return !t.account && is_verification_code(u.text) ? handle_linking_input : search_lessons;
 }
 
 std::vector<site::inner_route> site_routes(const site_context& ctx, const channel_context& channels)

@@ -30,18 +30,24 @@ TEST_CASE("/start shows the student's name, progress and next lesson", "[telegra
                "\n"
                "👉 Next: <b>Tasks &amp; more</b>, step 4 on Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n"
-               "[🎬 My videos](my)[📂 All modules](back_5_1)\n"
-               "[🔄 Refresh progress](check_5)"},
+               "[📂 All modules](back_5_1)\n"
+               "[🔄 Refresh progress](check_5)\n"
+               "[• Home](home)[Library](library)[Catalog](https://site.example/app/shop)\n"
+               "[Help](help)[Profile](profile)"},
         {"ru", "👋 Здравствуйте, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
                "Пройдено 2 из 3 уроков · 1 видео открыто\n\n👉 Дальше: <b>Tasks &amp; more</b>"
                ", шаг 4 на Stepik\n"
-               "[👉 Tasks & more](lesson_5_504)\n[🎬 Мои видео](my)[📂 Все модули](back_5_1)\n"
-               "[🔄 Проверить сейчас](check_5)"},
+               "[👉 Tasks & more](lesson_5_504)\n[📂 Все модули](back_5_1)\n"
+               "[🔄 Обновить прогресс](check_5)\n"
+               "[• Главная](home)[Моё](library)[Каталог](https://site.example/app/shop)\n"
+               "[Помощь](help)[Профиль](profile)"},
         {"uk", "👋 Вітаю, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
                "Пройдено 2 з 3 уроків · 1 відео відкрито\n\n👉 Далі: <b>Tasks &amp; more</b>"
                ", крок 4 на Stepik\n"
-               "[👉 Tasks & more](lesson_5_504)\n[🎬 Мої відео](my)[📂 Усі модулі](back_5_1)\n"
-               "[🔄 Перевірити зараз](check_5)"}};
+               "[👉 Tasks & more](lesson_5_504)\n[📂 Усі модулі](back_5_1)\n"
+               "[🔄 Оновити прогрес](check_5)\n"
+               "[• Головна](home)[Моє](library)[Каталог](https://site.example/app/shop)\n"
+               "[Допомога](help)[Профіль](profile)"}};
     student_fixture s;
     for (const auto& [language, text] : wanted) {
         s.sql("update accounts.users set locale = '" + language + "'");
@@ -49,24 +55,41 @@ TEST_CASE("/start shows the student's name, progress and next lesson", "[telegra
     }
 }
 
-TEST_CASE("a buyer finds the page of the purchase in the menu, as on the site", "[telegram]")
+TEST_CASE("Home begins with what is next, and Library lists what the person has", "[telegram]")
 {
     student_fixture s;
-    s.ctx->app_pages = {"/purchases"};
-    s.ctx->menu_items = {{"guest-list", "/purchases", "Purchases"}};
-    CHECK_THAT(render_as_text(s.run_command(handle_start)), !Contains("Purchases"));
+    s.ctx->app_pages = {"/exams/{id}"};
+    s.sql(R"(
+    create or replace view accounts.v_home_items as select 'rewards'::text as slice, id as user_id, 'exam'::text as kind,
+      5::bigint as course_id, 'Final <1>'::text as title, '/exams/7'::text as path, null::timestamptz as since,
+      null::timestamptz as until, null::text as time_zone, false as is_at_venue from accounts.users)");
+    const std::string exam = "Final <1>](https://site.example/app/exams/7)\n";
+    CHECK_THAT(
+        render_as_text(s.press_button("home")), Contains("Final &lt;1&gt;\n\n📚") && Contains(exam + "[👉"));
+    CHECK_THAT(render_as_text(s.press_button("library")),
+        Contains("[📚 C++ from the start](back_5_1)\n[🎬 My videos](my)") &&
+            Contains("Exam: Final &lt;1&gt;") && Contains("[Home](home)[• Library]"));
+    for (const auto* tab : {"home", "library"}) {
+        auto in_group = s.make_update(anna);
+        in_group.update.is_group = true;
+        CHECK_THAT(render_as_text(s.press_button(tab, std::move(in_group))), !Contains("Final"));
+    }
+    s.main.courses = {6}; // Anna has no course in this bot
+    CHECK_THAT(render_as_text(s.press_button("home")), Contains(exam) && !Contains("Stepik"));
+}
 
-    s.sql(
-        "insert into guests.guests (guest_id, course_id, email, user_id) select gen_random_uuid(), 5, email, id"
-        " from accounts.users");
-    CHECK_THAT(render_as_text(s.run_command(handle_start)),
-        Contains("[🔄 Refresh progress](check_5)\n[Purchases](https://site.example/app/purchases)"));
-    CHECK_THAT(render_as_text(s.press_button("courses")), Contains("(https://site.example/app/purchases)"));
+TEST_CASE("the commands begin with the tabs, and a newcomer is offered the catalog", "[telegram]")
+{
+    student_fixture s;
+    CHECK_THAT(render_as_text(s.run_command(show_help)),
+        Contains(
+            "\n\n/home · Home\n/library · Library\n/catalog · Catalog\n/help · Help\n/profile · Profile\n") &&
+            Contains("Tickets"));
+    CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))),
+        Contains("[Catalog](https://site.example/app/shop)"));
     s.ctx->has_mini_app = false;
     CHECK_THAT(
-        render_as_text(s.run_command(handle_start)), Contains("[Purchases](https://site.example/purchases)"));
-    CHECK_THAT(
-        render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))), !Contains("Purchases"));
+        render_as_text(s.run_command(show_catalog)), Contains("[Open catalog](https://site.example/shop)"));
 }
 
 TEST_CASE("a module shows each lesson with its icon, and a lesson shows the next action", "[telegram]")
@@ -86,7 +109,7 @@ TEST_CASE("a module shows each lesson with its icon, and a lesson shows the next
                                     "[← C++ from the start](back_5_1)");
     CHECK(render_as_text(s.press_button("back_5_1")) ==
           "📚 <b>C++ from the start</b>\nPassed 2 of 3 lessons · 1 video unlocked\n"
-          "[Basics · 2/3](sec_5_50_1)\n[← My courses](courses)");
+          "[Basics · 2/3](sec_5_50_1)\n[← Home](courses)");
 
     CHECK(render_as_text(s.press_button("lesson_5_504")) ==
           "🔒 <b>Tasks &amp; more</b>\n"
@@ -99,6 +122,18 @@ TEST_CASE("a module shows each lesson with its icon, and a lesson shows the next
           "[🔄 Refresh progress](check_5_504)\n"
           "[← Basics](sec_5_50_1)");
     CHECK_THAT(render_as_text(s.press_button("lesson_5_502")), Contains("[🔄 Refresh](lesson_5_502)"));
+}
+
+TEST_CASE("the menu counts watched lessons for a student without Stepik", "[telegram]")
+{
+    student_fixture s;
+    s.sql(R"(
+    update accounts.users set stepik_user_id = null;
+    insert into guests.guests (guest_id, course_id, email, user_id) select id, 5, email, id from accounts.users;
+    insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at)
+      select id, 5, 501, part, now() from accounts.users, catalog.lesson_media where lesson_id = 501)");
+    CHECK_THAT(render_as_text(s.run_command(handle_start)),
+        Contains("Watched 1 of 4 lessons") && Contains("With Stepik, you can also solve tasks"));
 }
 
 TEST_CASE("a student who must buy the course first is directed to the shop", "[telegram]")
@@ -162,7 +197,8 @@ TEST_CASE("any lesson is three taps from the beginning, in one message", "[teleg
                 CHECK(b.value.size() <= max_callback_bytes);
                 if (b.value.starts_with("lesson_"))
                     found.insert(std::stoll(b.value.substr(b.value.rfind('_') + 1)));
-                else if (!b.value.starts_with("check") && pressed.insert(b.value).second)
+                else if (!b.value.starts_with("check") && b.value != "profile" &&
+                         pressed.insert(b.value).second)
                     next.push_back(b.value);
             }
     };
@@ -184,8 +220,8 @@ TEST_CASE("a button from last year works, or says why not and where to go on", "
     s.add_module(7, 70, "Secret", 701, {"Never"});
     s.main.courses = {5};
     for (const auto* data : {"back_7", "sec_7_70_1", "lesson_7_701", "back_99", "lesson_x_y", "sec"})
-        CHECK(render_as_text(s.press_button(data)) ==
-              "This course is no longer available.\n[← My courses](courses)");
+        CHECK(
+            render_as_text(s.press_button(data)) == "This course is no longer available.\n[← Home](courses)");
     CHECK_THAT(render_as_text(s.press_button("sec_5_99_1")),
         Contains("This module is no longer in the course. Here are the current modules:"));
     CHECK_THAT(
@@ -356,7 +392,7 @@ TEST_CASE("any text from an unlinked user gets the offer to link an account", "[
         t.update.kind = update_kind::message;
         t.update.text = text;
         const auto output = render_as_text(s.run_handler(handler_for(*s.ctx, t), t));
-        CHECK_THAT(output, Contains("Link your account to see your lessons") && !Contains("/courses"));
+        CHECK_THAT(output, Contains("Link your account to see your lessons") && !Contains("/home"));
     }
 }
 
@@ -368,7 +404,7 @@ TEST_CASE("photos or a voice message get one help reply", "[telegram]")
         t.update.kind = update_kind::message;
         t.update.album = "13";
         const auto a = s.run_handler(handler_for(*s.ctx, t), t);
-        CHECK_THAT(render_as_text(a), Contains("I can only read text") && Contains("/courses"));
+        CHECK_THAT(render_as_text(a), Contains("I can only read text") && Contains("/home"));
         s.commit_response(t, a);
     }
     CHECK(s.query_value("select count(*) from telegram.messages") == "1");
@@ -390,11 +426,11 @@ TEST_CASE("eight digits from an unlinked user count as the verification code, ev
     t.update.text = "1234 5678";
     CHECK(handler_for(*s.ctx, t) == handle_linking_input);
     t.update.text = "1234 567";
-    CHECK(handler_for(*s.ctx, t) == show_help);
+    CHECK(handler_for(*s.ctx, t) == search_lessons);
     auto annas = s.make_update(anna);
     annas.update.kind = update_kind::message;
     annas.update.text = "12345678";
-    CHECK(handler_for(*s.ctx, annas) == show_help);
+    CHECK(handler_for(*s.ctx, annas) == search_lessons);
 }
 
 TEST_CASE("/help names every command", "[telegram]")
@@ -402,7 +438,7 @@ TEST_CASE("/help names every command", "[telegram]")
     student_fixture s;
     const auto text = render_as_text(s.run_command(show_help));
     for (const auto* name :
-        {"/courses", "/next", "/my", "/why", "/check", "/site", "/notify", "/lang", "/stop", "/paysupport"})
+        {"/home", "/next", "/my", "/why", "/check", "/site", "/notify", "/lang", "/stop", "/paysupport"})
         CHECK_THAT(text, Contains(name));
     CHECK_THAT(text, !Contains("/admin"));
     s.sql("insert into accounts.user_roles (user_id, role) select id, 'support' from accounts.users");
@@ -416,7 +452,7 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
       (gen_random_uuid(), 'school', 1, 'Who?', 'We'), (gen_random_uuid(), 'course/6', 1, 'Six?', 'No'),
       (gen_random_uuid(), 'course/5', 1, 'How <long>?', '<b> https://a.test/x https://a.test@evil.test'))");
     const auto rows = s.run_command(show_help).replies.at(0).content.rows;
-    REQUIRE(rows.size() == 4);
+    REQUIRE(rows.size() == 5);
     CHECK(rows[0][0].text + rows[1][0].text + rows[2][0].value == "How <long>?Who?ask");
     CHECK_THAT(render_as_text(s.press_button(rows[0][0].value)),
         Contains("<b>How &lt;long&gt;?</b>\n\n&lt;b&gt; https://a.test/x " +
@@ -444,4 +480,15 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
     CHECK_THAT(
         s.query_value("select data from telegram.dialogues"), Contains(id)); // the next message continues it
     CHECK_THAT(render_as_text(s.press_button("reply_x")), Contains("for course staff only"));
+}
+
+TEST_CASE("a typed text finds lessons by title", "[telegram]")
+{
+    student_fixture s;
+    auto typed = s.make_update(anna);
+    typed.update.text = "MORE task";
+    CHECK_THAT(render_as_text(s.run_command(search_lessons, typed)),
+        Contains("Tasks & more](lesson_5_504)") && !Contains("lesson_5_501"));
+    typed.update.text = "Where is my receipt?";
+    CHECK_THAT(render_as_text(s.run_command(search_lessons, typed)), Contains("Contact support"));
 }

@@ -189,3 +189,25 @@ TEST_CASE("a new user asks in the bot, and the question moves to their existing 
     CHECK(d.g.call("POST", "/v1/users/" + d.anna + "/merge", joining).status == 200);
     CHECK(d.b.get("/help/questions/" + id).contains("Free."));
 }
+
+TEST_CASE("a question names the lesson and the homework at which it was asked", "[help]")
+{
+    help_desk d;
+    CHECK(d.b.get("/lessons/502").contains("/help/ask?course=5&amp;lesson=502\">Ask a question"));
+    const auto form = "/help/ask?course=5&lesson=502&homework=7";
+    CHECK(d.b.get(form).hidden_field("lesson") == "502");
+    const auto ask = [&](browser& who, const char* text) {
+        return d.submit_form(
+            who, "/help/ask", {{"course", "5"}, {"lesson", "502"}, {"homework", "7"}, {"text", text}});
+    };
+    const auto empty = ask(d.b, " ");
+    CHECK((empty.hidden_field("lesson") == "502" && empty.hidden_field("homework") == "7"));
+    CHECK(ask(d.b, "Why?").status == 303);
+    const auto page = d.author.get("/admin/questions");
+    CHECK((page.contains("/lessons/502?course=5\">Loops</a>") && page.contains("Submission #7")));
+
+    d.add_member("fred@example.net", "666666666");
+    auto stranger = d.signed_in_browser("fred@example.net", "666666666");
+    CHECK_FALSE(stranger.get(form).contains("Loops"));
+    CHECK(ask(stranger, "Why?").status == 404);
+}

@@ -421,3 +421,43 @@ TEST_CASE("play links are purged an hour after they expire")
     c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
     CHECK(c.g.count_rows("accounts.play_links") == 0);
 }
+
+TEST_CASE("the lesson search lists the matching lessons of one's own courses")
+{
+    classroom c;
+    c.sign_in();
+    for (const auto* path : {"/dashboard", "/lessons/501"})
+        CHECK(c.b.get(path).contains("action=\"/lessons\""));
+    const auto found = c.b.get("/lessons?q=LOOP");
+    CHECK((found.contains("/lessons/502?course=5") && !found.contains("/lessons/501")));
+    const auto none = c.b.get("/lessons?q=%22%3E");
+    CHECK((none.contains("No lessons found") && none.contains("value=\"&quot;&gt;\"")));
+    c.add_member("dora@example.net", "444444444");
+    CHECK(c.signed_in_browser("dora@example.net", "444444444")
+            .get("/lessons?q=loop")
+            .contains("No lessons found"));
+}
+
+TEST_CASE("only an unlocked lesson shows its description")
+{
+    classroom c;
+    c.sign_in();
+    const auto put = [&](const std::string& lesson, const std::string& text) {
+        return c.g.call(
+            "PUT", "/v1/courses/5/lessons/" + lesson + "/description", R"({"description": ")" + text + "\"}");
+    };
+    for (const auto* lesson : {"501", "504"})
+        REQUIRE(put(lesson, "[Slides](https://example.org/s) <u> [x](javascript:y)").status == 200);
+    CHECK(put("999", "Slides").at("/field") == "lesson_id");
+    CHECK(put("501", std::string(2001, 'x')).at("/field") == "description");
+    const auto page = c.b.get("/lessons/501");
+    CHECK((page.contains("<a href=\"https://example.org/s\"") && page.contains("Slides</a> &lt;u&gt;")));
+    CHECK_FALSE(page.contains("href=\"javascript"));
+    CHECK(c.b.get("/v1/me/lessons/501").contains("[Slides]"));
+    for (const auto* path : {"/lessons/504", "/v1/me/lessons/504"}) {
+        const auto locked = c.b.get(path);
+        CHECK((locked.status == 200 && !locked.contains("Slides")));
+    }
+    REQUIRE(put("501", "").status == 200);
+    CHECK_FALSE(c.b.get("/lessons/501").contains("lesson-description"));
+}

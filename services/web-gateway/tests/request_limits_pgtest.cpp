@@ -60,12 +60,14 @@ TEST_CASE("every route has a body limit, enforced before authentication")
         "POST /admin/courses/{course_id}/left", "POST /admin/courses/{course_id}/media",
         "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson"};
     const std::set<std::string> with_image{"PUT /v1/school", "POST /admin/school"};
-    // A question or an answer may have 2,000 characters. An escaped character takes up to 12 bytes, so a valid
+    // These texts may have 2,000 characters. An escaped character takes up to 12 bytes, so a valid
     // text can need 24,000 bytes, and 16 KB would refuse it.
     const std::set<std::string> long_texts{"POST /help/ask", "POST /help/questions/{id}",
         "POST /app/help/ask", "POST /app/help/questions/{id}", "POST /admin/questions/{id}",
         "POST /admin/faq", "POST /v1/faq", "PATCH /v1/faq/{id}", "POST /v1/questions/{id}/answers",
-        "POST /v1/me/questions", "POST /v1/chat-questions"};
+        "POST /v1/me/questions", "POST /v1/chat-questions",
+        "POST /admin/courses/{course_id}/lessons/{lesson_id}/description",
+        "PUT /v1/courses/{course_id}/lessons/{lesson_id}/description"};
     std::size_t seen = 0;
     for (const auto& r : routes(g.wiring())) {
         const auto name = r.method + " " + r.pattern;

@@ -1,9 +1,11 @@
-// /my, /why and /next: the menu's facts, arranged by the student's question.
+// /my, /why, /next and the search: the menu's facts, arranged by the student's question.
 #include "domain/callback_data.hpp"
 #include "domain/pagination.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/students/menu.hpp"
 #include "handlers/students/screens.hpp"
+
+#include "coursegate/input/search.hpp"
 
 #include <algorithm>
 
@@ -107,6 +109,30 @@ async::task<response> no_progress_reply(bot_context& ctx, const update_context& 
 
 } // namespace
 
+async::task<response> search_lessons(bot_context& ctx, const update_context& t)
+{
+    const auto length = count_characters(t.update.text);
+    if (!t.account || length < 3 || length > 100) // "ok" is a part of many titles
+        co_return co_await show_help(ctx, t);
+    const auto s = co_await find_visible_courses(ctx, t);
+    message out{"🔎 " + translate_html(t.tr, say("Lessons that match your message:"))};
+    for (const auto* c : s.courses_of(t.bot))
+        for (const auto& m : build_outline(t.tr, s.view, *c).modules)
+            for (const auto& l : m.lessons)
+                if (input::matches_search(l.title, t.update.text))
+                    out.rows.push_back({callback_button(std::string(lesson_icon(l)) + " " + l.title,
+                        make_callback_data("lesson", {c->course.id, l.id}))});
+    if (out.rows.empty())
+        co_return co_await show_help(ctx, t);
+    if (out.rows.size() > page_size) {
+        out.rows.resize(page_size);
+        out.html = "🔎 " +
+                   translate_html(t.tr, say("These are the first matches. Add a word to narrow the search."));
+    }
+    out.rows.push_back({home_button(t)});
+    co_return response(std::move(out));
+}
+
 async::task<response> show_my_videos(bot_context& ctx, const update_context& t)
 {
     const auto s = co_await find_visible_courses(ctx, t);
@@ -129,7 +155,7 @@ async::task<response> show_my_videos(bot_context& ctx, const update_context& t)
     if (auto pages = page_buttons(here, [](std::int64_t n) { return make_callback_data("my", {n}); });
         !pages.empty())
         out.rows.push_back(std::move(pages));
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     co_return response::edit_or_send(t, std::move(out));
 }
 
@@ -162,7 +188,7 @@ async::task<response> show_locked_lessons(bot_context& ctx, const update_context
                    : "<b>" + translate_html(t.tr, say("Lessons still locked")) + "</b>" + out.html;
     if (left_out > 0)
         out.html += "\n\n" + translate_html(t.tr, say("Open a lesson to see why it is locked."));
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     co_return response::edit_or_send(t, std::move(out));
 }
 
@@ -177,7 +203,8 @@ async::task<response> show_next_lesson(bot_context& ctx, const update_context& t
         auto o = build_outline(t.tr, s.view, *c);
         if (o.next)
             co_return response::edit_or_send(t, lesson_card_message(ctx, t, s, *o.next));
-        has_passed_all = has_passed_all && o.progress.passed == o.progress.passable;
+        has_passed_all =
+            has_passed_all && !o.progress.counts_videos && o.progress.passed == o.progress.passable;
         if (!unseen)
             unseen = std::move(o.unwatched);
     }
@@ -190,7 +217,7 @@ async::task<response> show_next_lesson(bot_context& ctx, const update_context& t
                   translate_html(t.tr,
                       say("You have passed all available lessons. See what is still locked and why: /why"))
             : translate_html(t.tr, say("There is nothing to do right now. See what is locked and why: /why"));
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     co_return response::edit_or_send(t, std::move(out));
 }
 

@@ -14,6 +14,11 @@ async::task<response> show_help(bot_context& ctx, const update_context& t);
 async::task<response> handle_non_text_message(
     bot_context& ctx, const update_context& t); // to a photo, a voice message, …
 
+// tabs.cpp: commands and buttons that are named after the tabs; Home is show_courses()
+async::task<response> show_library(bot_context& ctx, const update_context& t);
+async::task<response> show_catalog(bot_context& ctx, const update_context& t);
+async::task<response> show_profile(bot_context& ctx, const update_context& t);
+
 // support.cpp: the FAQ and support questions
 async::task<void> add_help_buttons(bot_context& ctx, const update_context& t, message& help_message);
 async::task<response> show_faq_entry(bot_context& ctx, const update_context& t); // button "faq_<entry>"
@@ -30,6 +35,7 @@ async::task<response> show_lesson(
     bot_context& ctx, const update_context& t); // lesson_card.cpp: "lesson_<course>_<lesson>"
 
 // lesson_lists.cpp
+async::task<response> search_lessons(bot_context& ctx, const update_context& t); // any text; else the help
 async::task<response> show_my_videos(
     bot_context& ctx, const update_context& t); // what is unlocked; also button "my_<page>"
 async::task<response> show_locked_lessons(

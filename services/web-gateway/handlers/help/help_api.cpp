@@ -46,6 +46,7 @@ new_question parse_new_question(body_reader& body)
     new_question out;
     out.follows = body.optional_text("question_id", validate_uuid);
     out.course_id = body.optional_integer("course_id");
+    out.lesson_id = body.optional_integer("lesson_id");
     out.text = body.text("text");
     return out;
 }

@@ -36,6 +36,7 @@ struct question_input
 {
     std::string text{};
     std::optional<std::int64_t> course{}; // 0: the school
+    std::optional<std::int64_t> lesson{}, homework{};
     std::string error{};
 };
 
@@ -51,13 +52,27 @@ http::response render_question_form(gateway& g, const http::request& request, co
 async::task<http::response> render_ask_page(
     gateway& g, const http::request& request, const visitor& who, const question_input& entered)
 {
-    const auto named = query_reader(request).id("course");
-    auto body = [&](db::transaction& tx) { return list_question_courses(tx, who.user_id, named); };
+    query_reader query(request);
+    // The Mini App sends a form without the query of its URL.
+    const auto named = entered.lesson || entered.homework ? entered.course : query.id("course");
+    const auto lesson_id = entered.lesson ? entered.lesson : query.id("lesson");
+    const auto homework = entered.homework ? entered.homework : query.id("homework");
+    std::optional<std::string> lesson_title;
+    auto body = [&](db::transaction& tx) {
+        if (lesson_id)
+            lesson_title = find_own_lesson_title(tx, who.user_id, named, *lesson_id);
+        return list_question_courses(tx, who.user_id, named);
+    };
     const auto courses = co_await g.db.snapshot(body);
     nlohmann::json data{{"is_unclear", courses.size() > 1}, {"to_school", entered.course == 0}};
     for (const auto& c : courses)
         data["courses"].push_back(
             {{"id", c.course_id}, {"title", c.title}, {"chosen", entered.course == c.course_id}});
+    if (lesson_title)
+        data.update({{"lesson_id", *lesson_id}, {"lesson", *lesson_title}, {"course_id", *named}});
+    if (homework)
+        data["homework_number"] = *homework;
+    data["has_subject"] = lesson_title || homework;
     data["action"] = named ? "/help/ask?course=" + std::to_string(*named) : "/help/ask";
     co_return render_question_form(g, request, who, "ask_question", std::move(data), entered);
 }
@@ -81,10 +96,14 @@ async::task<http::response> send_question(gateway& g, const http::request& reque
     entered.text = f.text("text");
     if (const auto course = f.text_if_sent("course"))
         entered.course = validate_number(*course, "course", 0, INT64_MAX);
+    if (f.text_if_sent("lesson"))
+        entered.lesson = f.id("lesson");
+    if (f.text_if_sent("homework"))
+        entered.homework = f.id("homework");
     const auto once_only = form_idempotency_key(who, request, f);
     f.reject_unread_fields();
-    const new_question params{
-        who.user_id, follows, entered.course == 0 ? std::nullopt : entered.course, "", entered.text};
+    const new_question params{who.user_id, follows, entered.course == 0 ? std::nullopt : entered.course, "",
+        entered.text, entered.lesson, entered.homework};
     std::string id;
     auto body = [&](db::transaction& tx) {
         const auto ask = [&] { return stored_response{201, base::to_string(ask_question(tx, params))}; };

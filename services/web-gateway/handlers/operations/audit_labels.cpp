@@ -75,6 +75,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"course.download", say("Student list exported")},
     {"course.subscription", say("Videos moved to another subscription")},
     {"course.free_lessons", say("Free lessons updated")},
+    {"course.lesson_description", say("Lesson description updated")},
     {"subscription.set", say("Boomstream subscription details updated")},
     {"media.change", say("Lesson videos updated")},
     {"media.upload", say("Recording sent to Boomstream")},

@@ -6,6 +6,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_trail.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/slices/page_roles.hpp"
 
@@ -55,6 +56,7 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
     nlohmann::json data;
     data["course_title"] = videos.front().course_title;
     data["lesson_title"] = videos.front().lesson_title;
+    data["description_html"] = markdown_to_html(videos.front().description, 2);
     data["offer"] = full_course_link(videos.front(), request);
     data["here"] = with_tracking_source(request.path, request);
     data["several"] = videos.size() > 1;

@@ -13,6 +13,7 @@
 #include "storage/audit_log.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/free_lessons.hpp"
+#include "storage/catalog/lesson_descriptions.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 #include "storage/student/boomstream_codes.hpp"
@@ -23,6 +24,7 @@
 #include "coursegate/courses/dashboard_view.hpp"
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/input/access_code.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/request_reader.hpp"
 
@@ -279,7 +281,14 @@ struct requested_lesson
     codes_by_part codes{}; // of the parts that are open
     bool is_free = false;  // not open to the student, and plays for anybody
     lesson_homework homework{};
+    std::string description{};
 };
+
+// A locked lesson hides its description, which may link to paid materials.
+std::string visible_description(db::transaction& tx, const found_lesson& l)
+{
+    return l.seen == display_state::open ? load_lesson_description(tx, l.t.course.id, l.t.lesson.id) : "";
+}
 
 // What a locked lesson says about the student's last check, while that is pending or has failed; else empty.
 std::string refresh_status_text(
@@ -314,6 +323,7 @@ nlohmann::json lesson_page_json(const gateway& g, const reader& seen_by, const r
     auto out = lesson_page_builder(g, seen_by, student).page_json(found, waiting, seen.codes);
     out.update(lesson_list_json(tr, seen.view, found.t, student));
     out["homework"] = homework_json(tr, seen.homework, found.t.lesson.id);
+    out["description_html"] = markdown_to_html(seen.description, 2);
     out["is_free"] = seen.is_free;
     out["check_notice"] = refresh_status_text(tr, seen.view, found);
     return out;
@@ -333,6 +343,8 @@ async::task<requested_lesson> load_requested_lesson(gateway& g, http::request& r
             out.codes = load_boomstream_codes(tx, g.keys, who.user_id, found.t);
             out.is_free = found.seen != display_state::open &&
                           !free_videos_of(tx, found.t.course.id, lesson_id).empty();
+            out.description = out.is_free ? load_lesson_description(tx, found.t.course.id, lesson_id)
+                                          : visible_description(tx, found);
             out.homework = homework_of(tx, who.user_id, found.t.course.id, lesson_id);
         }
         return out;
@@ -416,6 +428,7 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
         requested_lesson lessons;
         lessons.view = load_scoped_student_view(tx, rights_of(who), id);
         lessons.in_courses = require_lesson_matches(lessons.view, lesson_id, course_id);
+        lessons.description = visible_description(tx, lessons.in_courses.front());
         write_audit(tx, by, "user.see_site",
             target + "/course/" + std::to_string(course_id) + "/lesson/" + std::to_string(lesson_id), nullptr,
             nullptr);
@@ -444,11 +457,13 @@ async::task<http::response> own_lesson_route(gateway& g, http::request& request,
     query_reader query(request);
     const auto course_id = query.id("course");
     query.reject_unread_fields();
+    std::string description;
     auto body = [&](db::transaction& tx) {
         auto found = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
         auto& t = found.front().t;
         if (found.size() == 1 && t.enrolment && t.student.stepik_user_id) // with every step that is missing
             t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, lesson_id);
+        description = visible_description(tx, found.front());
         return found;
     };
     const auto found = co_await g.db.snapshot(body);
@@ -460,7 +475,9 @@ async::task<http::response> own_lesson_route(gateway& g, http::request& request,
     }
     const auto seen_by = reader_of(who);
     const lesson_page_builder builder(g, seen_by);
-    co_return http::response::json(200, builder.api_json(found.front()));
+    auto out = builder.api_json(found.front());
+    out["description"] = description;
+    co_return http::response::json(200, out);
 }
 
 } // namespace coursegate::web_gateway

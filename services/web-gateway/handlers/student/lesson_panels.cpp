@@ -4,16 +4,26 @@
 #include "handlers/student/lesson_lookup.hpp"
 
 #include "coursegate/courses/dashboard_view.hpp"
-#include "coursegate/input/safe_link.hpp"
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/plain_text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <sstream>
 
 namespace coursegate::web_gateway {
 namespace {
+
+std::string_view submission_state_label(const std::string& state)
+{
+    if (state == "done")
+        return say("done");
+    if (state == "leased")
+        return say("in review");
+    return state == "failed" ? say("review delayed") : say("awaiting review");
+}
+
+} // namespace
 
 nlohmann::json lesson_list_item(
     const texts::localizer& tr, const lesson_view& l, bool is_here, const viewed_student* student)
@@ -30,29 +40,6 @@ nlohmann::json lesson_list_item(
             is_open && l.video.seconds > 0 ? courses::format_video_time(l.video.seconds) : std::string()}};
 }
 
-std::string_view submission_state_label(const std::string& state)
-{
-    if (state == "done")
-        return say("done");
-    if (state == "leased")
-        return say("in review");
-    return state == "failed" ? say("review delayed") : say("awaiting review");
-}
-
-// A line that is only a URL becomes a link.
-nlohmann::json feedback_lines_json(const std::string& answer)
-{
-    auto out = nlohmann::json::array();
-    std::istringstream text(answer);
-    for (std::string line; std::getline(text, line);) {
-        if (!line.empty())
-            out.push_back({{"line", line}, {"is_link", input::is_safe_link(line)}});
-    }
-    return out;
-}
-
-} // namespace
-
 nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& v,
     const access_trail& here, const viewed_student* student)
 {
@@ -65,9 +52,9 @@ nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapsh
                                : std::string();
     out["modules"] = nlohmann::json::array();
     for (const auto& m : view.modules) {
-        nlohmann::json one{{"module_id", m.module_id}, {"title", m.title}, {"passed", m.done},
-            {"total", std::ssize(m.lessons)}, {"is_whole", m.done == std::ssize(m.lessons)},
-            {"unfolded", m.module_id == here.lesson.module_id}};
+        nlohmann::json one{{"module_id", m.module_id}, {"title", m.title}, {"passed", m.progress.passed},
+            {"total", m.progress.passable}, {"is_whole", m.progress.is_complete()},
+            {"is_counted", m.progress.passable > 0}, {"unfolded", m.module_id == here.lesson.module_id}};
         for (const auto& l : m.lessons)
             one["lessons"].push_back(lesson_list_item(tr, l, l.lesson_id == here.lesson.id, student));
         out["modules"].push_back(std::move(one));
@@ -90,7 +77,7 @@ nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& 
         out["tasks"].push_back({{"number", t.number}, {"sent", input::shorten(t.sent, 120)}, {"path", t.path},
             {"look", t.state == "done" ? "open" : "moving"},
             {"state_word", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.changed_at)},
-            {"has_answer", !t.answer.empty()}, {"lines", feedback_lines_json(t.answer)},
+            {"answer_html", site::plain_text_to_html(t.answer)},
             {"reply_path", t.state == "done" && is_of_package ? t.reply_path : std::string()}});
     }
     return out;

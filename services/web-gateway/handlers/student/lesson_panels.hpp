@@ -4,6 +4,7 @@
 #include "domain/course.hpp"
 #include "storage/student/homework.hpp"
 
+#include "coursegate/courses/dashboard_view.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/texts/localizer.hpp"
 
@@ -12,6 +13,10 @@
 namespace coursegate::web_gateway {
 
 struct viewed_student;
+
+// The data of lesson_row.part.html.
+nlohmann::json lesson_list_item(const texts::localizer& tr, const courses::lesson_view& l,
+    bool is_here = false, const viewed_student* student = nullptr);
 
 // The data of lesson_list_json.part.html: {modules, finished_path}. `here` is a lesson of one of the courses of `v`.
 // `student`: the student that a staff member looks at; null: readers see their own lessons.

@@ -13,6 +13,8 @@ create table questions (
     question_id uuid primary key,
     user_id uuid not null references users on delete cascade, -- who asks
     course_id bigint, -- null: a question to the school
+    lesson_id bigint, -- where the question was asked, if at a lesson
+    homework_number bigint, -- of the submission that the asker names; only a label
     bot text not null, -- in whose chat the asker wrote last; empty: on the site, in the Mini App or by the API
     waits_since timestamptz, -- null: answered, or closed without an answer
     last_at timestamptz not null default now()

@@ -81,6 +81,14 @@ create table access_rules (
     constraint access_rules_days check ((rule = 'after_days') = (days is not null) and coalesce(days, 0) >= 0)
 );
 
+-- Only those who may watch the lesson read its description, because it may link to paid materials.
+create table lesson_descriptions (
+    course_id bigint not null references courses,
+    lesson_id bigint not null,
+    description text not null, -- Markdown; may be empty
+    primary key (course_id, lesson_id)
+);
+
 -- Lessons that play for visitors. Asking again sets a new time, so boomstream-grant retries what Boomstream had
 -- refused.
 create table free_lessons (

@@ -6,6 +6,7 @@ const isOrderPage = (path) => purchasesPath && path?.startsWith(`${purchasesPath
 
 const main = document.querySelector('#main');
 const existingAccountHint = document.querySelector('#existing-account-hint');
+const tabBar = document.querySelector('nav.bar');
 const home = '/dashboard';
 
 let token = '';
@@ -71,6 +72,19 @@ function runScripts() {
   for (const { href } of main.querySelectorAll('link[rel=modulepreload]')) import(href).catch(() => {}); // pages work without
 }
 
+// ---- The tab bar ----
+
+function syncTabs() {
+  const page = currentPath?.split('?')[0];
+  tabBar.hidden = !token;
+  for (const tab of tabBar.children) {
+    const { labels, sections } = JSON.parse(tab.dataset.tab);
+    tab.querySelector('span').textContent = labels[document.documentElement.lang];
+    if (sections.includes(`/${page?.split('/')[1]}`)) tab.setAttribute('aria-current', page === tab.pathname ? 'page' : 'true');
+    else tab.removeAttribute('aria-current');
+  }
+}
+
 // ---- Messages shown instead of a view ----
 
 function showMessage(content) {
@@ -81,6 +95,7 @@ function showMessage(content) {
   else main.replaceChildren(content);
   telegram.mainButton(null);
   telegram.backButton(backStack.length > 0 ? goBack : null);
+  syncTabs();
   main.focus();
   runScripts();
 }
@@ -152,10 +167,11 @@ function goBack() {
 // On a phone, the sticky price bar hides while the buy button is visible, as on the site.
 const buyButtonObserver = new IntersectionObserver((seen) => main.querySelector('.buy-bar')?.classList.toggle('away', seen.at(-1).isIntersecting));
 
-// After each change of what is shown: the title and Telegram's buttons.
+// After each change of what is shown: the title, the tabs and Telegram's buttons.
 function syncView() {
   document.title = `${main.querySelector('h1')?.textContent ?? ''} · ${document.body.dataset.school}`;
   telegram.backButton(currentPath === home ? null : goBack);
+  syncTabs();
   updateMainButton();
   buyButtonObserver.disconnect();
   if (main.querySelector('.buy-bar')) buyButtonObserver.observe(main.querySelector('.offer .card .main'));
@@ -208,7 +224,7 @@ function playBought() {
   };
 }
 
-main.addEventListener('pointerdown', () => { pendingStep = null; });
+document.addEventListener('pointerdown', () => { pendingStep = null; });
 existingAccountHint.addEventListener('click', () => { isLinking = true; });
 telegram.on('invoice_closed', ({ status }) => {
   if (status !== 'paid') return;
@@ -221,7 +237,7 @@ telegram.on('invoice_closed', ({ status }) => {
 
 // Telegram's main button does what the first button of the view does.
 function updateMainButton(isBusy = false) {
-  const first = main.querySelector('form.poster button, .check button');
+  const first = main.querySelector('.now .button, form.poster button, .check button');
   telegram.mainButton(first ? { text: first.textContent.trim(), does: () => first.click() } : null, isBusy);
 }
 
@@ -230,18 +246,23 @@ function updateMainButton(isBusy = false) {
 // Other daemons' pages, as their patterns name them: /guests/{id}
 const modulePages = document.body.dataset.pages.split(' ').filter(Boolean).map((pattern) => new RegExp(`^${pattern.replaceAll('.', '\\.').replace(/\{\w+\}/g, '[^/]+')}$`));
 const isView = ({ origin, pathname }) => origin === window.location.origin
-  && (/^\/(dashboard|profile|help(\/ask|\/questions\/[^/]+)?|(lessons|finished)\/\d+)$/.test(pathname) || isFree(pathname) || modulePages.some((one) => one.test(pathname)));
+  && (/^\/(dashboard|library|profile|help(\/ask|\/questions\/[^/]+)?|lessons|(lessons|finished)\/\d+)$/.test(pathname) || isFree(pathname) || modulePages.some((one) => one.test(pathname)));
 
 document.addEventListener('click', (event) => {
   const link = event.target.closest('a[href]');
   if (!link) return;
   const url = new URL(link.href);
   if (url.protocol === 'mailto:') return;
-  const stays = token && isView(url) && link.dataset.outside === undefined && main.contains(link);
+  if (link.getAttribute('href').startsWith('#')) { // the URL's own fragment holds Telegram's launch data
+    event.preventDefault();
+    document.getElementById(url.hash.slice(1))?.scrollIntoView();
+    return;
+  }
+  const stays = token && isView(url) && link.dataset.outside === undefined && link.closest('main, .bar');
   if (!stays && !telegram.isInTelegram) return; // outside Telegram a link is a link
   event.preventDefault();
   if (stays && link.dataset.plays === 'lesson') navigate(url.pathname + url.search).then((is) => is && waitFor(playPart));
-  else if (stays) navigate(url.pathname + url.search);
+  else if (stays) navigate(url.pathname + url.search).then((is) => is && document.getElementById(url.hash.slice(1))?.scrollIntoView());
   else telegram.openExternalLink(url);
 });
 
@@ -269,6 +290,10 @@ async function submitForm(form, pressed) {
     return;
   }
   const path = new URL(form.action).pathname;
+  if (form.method === 'get') {
+    await navigate(`${path}?${new URLSearchParams(new FormData(form))}`);
+    return;
+  }
   if (path === '/session/end') {
     currentPath = null; // so that nothing more is asked with a session that is ending
     live.suspend();
@@ -325,7 +350,7 @@ function startTarget(start) {
   if (path === '' || path === '/') return { path: start || home };
   const isModulePage = modulePages.some((one) => one.test(path)); // whose queries we don't know; Telegram adds its own
   const query = new URLSearchParams([...new URLSearchParams(window.location.search)]
-    .filter(([name]) => (isModulePage ? !name.startsWith('tgWebApp') : name === 'course'))).toString();
+    .filter(([name]) => (isModulePage ? !name.startsWith('tgWebApp') : ['course', 'lesson', 'homework', 'q'].includes(name)))).toString();
   return { path: query ? `${path}?${query}` : path };
 }
 

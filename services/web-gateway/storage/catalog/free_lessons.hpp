@@ -42,7 +42,7 @@ void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_
 // A video of a free lesson, with today's code of visitors.
 struct free_video
 {
-    std::string course_title, lesson_title, title;
+    std::string course_title, lesson_title, description, title;
     int part = 1;
     std::string boom_media, hash;
     std::optional<base::uuid> poster_id{};

@@ -4,6 +4,7 @@
 #include "storage/audit_log.hpp"
 
 #include "coursegate/courses/student_snapshot.hpp"
+#include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -34,15 +35,15 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
         and ($3::bigint[] is null or course_id = any ($3)) and ($4::boolean is null or (waits_since is not null) = $4)
       order by waits_since, last_at desc, question_id limit $5 offset $6)
     select q.*, q.bot <> '' as in_bot, coalesce(nullif(c.title, ''), c.course_id::text, '') as course,
+      coalesce((select s.lesson_title from learning.v_structure s
+        where s.course_id = q.course_id and s.lesson_id = q.lesson_id), '') as lesson,
       coalesce(nullif(trim(u.first_name || ' ' || u.last_name), ''), '@' || nullif(u.telegram_username, ''),
         case when u.email like '%.invalid' then split_part(u.email, '@', 1) else u.email end) as asker,
       exists (select from accounts.students_in_scope(false, array[q.course_id], '') s where s.id = u.id) as is_student,
-      (select count(*)::int from learning.v_lesson_state l join learning.v_structure s using (course_id, lesson_id)
-        where l.course_id = q.course_id and l.stepik_user_id = u.stepik_user_id and l.passed and not s.vanished
-          and (u.stepik_courses is null or q.course_id = any (u.stepik_courses))) as passed,
-      (select count(*)::int from learning.v_structure s
-        where s.course_id = q.course_id and not s.vanished and s.gradable_steps > 0) as lessons
+      p.passed, p.lessons
     from found q join accounts.users u on u.id = q.user_id left join catalog.courses c using (course_id)
+    left join accounts.v_user_enrolments e on e.user_id = u.id and e.course_id = q.course_id
+    cross join accounts.course_progress(q.course_id, u.id, e.stepik_user_id) p
     order by q.waits_since, q.last_at desc, q.question_id)"};
 
 constexpr db::statement select_question_messages{"accounts.question_messages", R"(
@@ -73,8 +74,8 @@ constexpr db::statement count_asked_today{"accounts.count_asked_today", R"(
       and not m.is_answer and m.written_at > now() - interval '1 day')"};
 
 constexpr db::statement insert_question{"accounts.insert_question", R"(
-    insert into accounts.questions (question_id, user_id, course_id, bot)
-    select $1, $2, $3, '' where $3::bigint is null or exists (select from catalog.courses where course_id = $3))"};
+    insert into accounts.questions (question_id, user_id, course_id, bot, lesson_id, homework_number)
+    select $1, $2, $3, '', $4, $5 where $3::bigint is null or exists (select from catalog.courses where course_id = $3))"};
 
 constexpr db::statement insert_question_message{"accounts.insert_question_message", R"(
     insert into accounts.question_messages (message_id, question_id, nth, is_answer, written_by, text)
@@ -132,15 +133,27 @@ std::string add_question_message(db::transaction& tx, const question_thread& q, 
     return "question/" + base::to_string(message_id);
 }
 
+std::string_view question_subject_text(const question_thread& q)
+{
+    if (!q.course_id)
+        return say("This is a general question for the school.");
+    if (q.homework_number)
+        return say("The question is about submission #{number} in “{course}”.");
+    return q.lesson_id ? say("The question is about the lesson “{lesson}” in “{course}”.")
+                       : say("The question is about “{course}”.");
+}
+
 void notify_staff_of_question(db::transaction& tx, const question_thread& q, const std::string& fact)
 {
     for (const auto& row : tx.exec(select_answerers, q.course_id)) {
         events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"), fact,
-            say("You have a new question"),
-            q.course_id ? say("The question is about “{course}”.")
-                        : say("This is a general question for the school."));
+            say("You have a new question"), question_subject_text(q));
         if (q.course_id)
             n.values["course"] = q.course;
+        if (q.homework_number)
+            n.values["number"] = std::to_string(*q.homework_number);
+        else if (q.lesson_id)
+            n.values["lesson"] = q.lesson;
         n.course_id = q.course_id;
         n.about_user_id = q.user_id;
         n.set_link("/admin/questions/" + base::to_string(q.question_id), say("Reply on the site"));
@@ -196,6 +209,15 @@ std::vector<question_course> list_question_courses(
     return db::read_all<question_course>(tx.exec(select_courses_to_ask, named, own));
 }
 
+std::optional<std::string> find_own_lesson_title(db::transaction& tx, const base::uuid& user_id,
+    std::optional<std::int64_t> course_id, std::int64_t lesson_id)
+{
+    for (const auto& c : courses::read_student_snapshot(tx, user_id).courses)
+        if (c.course.id == course_id && c.syllabus->index_by_lesson.contains(lesson_id))
+            return c.syllabus->lessons.at(c.syllabus->index_by_lesson.at(lesson_id)).lesson.name();
+    return std::nullopt;
+}
+
 base::uuid ask_question(db::transaction& tx, const new_question& params)
 {
     if (tx.exec(lock_asker, params.user_id).empty())
@@ -207,9 +229,12 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
             {std::string(say(
                  "You have reached the daily message limit. Please wait for a reply, or try again tomorrow.")),
                 {}});
+    if (params.lesson_id && !find_own_lesson_title(tx, params.user_id, params.course_id, *params.lesson_id))
+        throw request_error(error_kind::not_found, slug::lesson_not_found, "Lesson not found.", "lesson_id");
     const auto id = params.follows.value_or(base::new_uuid());
-    if (!params.follows &&
-        tx.exec(insert_question, id, params.user_id, params.course_id).affected_rows() == 0)
+    if (!params.follows && tx.exec(insert_question, id, params.user_id, params.course_id, params.lesson_id,
+                                 params.homework_number)
+                                   .affected_rows() == 0)
         throw request_error(error_kind::not_found, slug::course_not_found, "Course not found.", "course_id");
     tx.exec(lock_question, id);
     const auto q = load_own_question(tx, params.user_id, id);

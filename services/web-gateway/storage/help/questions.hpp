@@ -41,10 +41,13 @@ struct question_thread
     bool is_student = false; // the course lists the asker, or has opened a video for the asker
     int passed = 0;          // lessons of the course
     int lessons = 0;         // that can be passed
+    std::optional<std::int64_t> lesson_id{}, homework_number{};
+    std::string lesson; // the title
     std::vector<question_message> messages{};
 };
 BOOST_DESCRIBE_STRUCT(question_thread, (),
-    (question_id, user_id, asker, course_id, course, in_bot, waits_since, is_student, passed, lessons))
+    (question_id, user_id, asker, course_id, course, in_bot, waits_since, is_student, passed, lessons,
+        lesson_id, homework_number, lesson))
 
 // Each member that is set narrows the search.
 struct question_search
@@ -75,6 +78,10 @@ struct question_course
 std::vector<question_course> list_question_courses(
     db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& named = {});
 
+// The lesson's title, if the course is one of the person's own and has that lesson.
+std::optional<std::string> find_own_lesson_title(db::transaction& tx, const base::uuid& user_id,
+    std::optional<std::int64_t> course_id, std::int64_t lesson_id);
+
 struct new_question
 {
     base::uuid user_id{};
@@ -82,6 +89,7 @@ struct new_question
     std::optional<std::int64_t> course_id{}; // of a new question
     std::string bot{};                       // where the message was written; empty: not in a chat
     std::string text{};
+    std::optional<std::int64_t> lesson_id{}, homework_number{}; // of a new question
 };
 // Stores the message and, unless the question waits already, notifies the staff. Returns the question's id. Throws
 // `request_error`: naming "text" (also limit_reached), or not_found.

@@ -1,0 +1,97 @@
+#include "handlers/catalog/lesson_description_pages.hpp"
+
+#include "domain/errors.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/catalog/lesson_descriptions.hpp"
+
+#include "coursegate/courses/syllabus.hpp"
+#include "coursegate/site/markdown.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct described_lesson
+{
+    web_gateway::course course;
+    web_gateway::lesson lesson;
+    std::string description;
+};
+
+described_lesson require_described_lesson(db::transaction& tx, const http::request& request)
+{
+    const auto id = path_id(request, "lesson_id");
+    const auto c = require_course(tx, path_id(request, "course_id"), "course_id");
+    for (const auto& l : courses::load_course_lessons(tx, c.id))
+        if (l.id == id)
+            return {c, l, load_lesson_description(tx, c.id, id)};
+    throw request_error(error_kind::not_found, slug::lesson_not_found, "Lesson not found.", "lesson_id");
+}
+
+async::task<http::response> render_description_editor(
+    gateway& g, const http::request& request, const visitor& who, std::string entered, std::string error)
+{
+    auto body = [&](db::transaction& tx) { return require_described_lesson(tx, request); };
+    const auto found = co_await g.db.snapshot(body);
+    auto data = course_header_json(g, found.course, "media", who);
+    data.update({{"lesson_id", found.lesson.id}, {"lesson_title", found.lesson.name()}, {"wrong", error},
+        {"description", error.empty() ? found.description : entered},
+        {"description_html", markdown_to_html(found.description, 3)}});
+    if (request.query.get("done"))
+        data["done"] = g.pages.text(who.language, say("Saved."));
+    co_return render_admin_page(
+        g, who, "/admin/courses", "course_lesson_description", std::move(data), error.empty() ? 200 : 422);
+}
+
+} // namespace
+
+async::task<http::response> lesson_description_page(gateway& g, http::request& request, const visitor& who)
+{
+    require_can_view(who, path_id(request, "course_id"));
+    co_return co_await render_description_editor(g, request, who, "", "");
+}
+
+async::task<http::response> lesson_description_form(gateway& g, http::request& request, const visitor& who)
+{
+    require_can_edit(who, path_id(request, "course_id"));
+    auto f = submitted_form(request, form::signed_in_limits);
+    const auto entered = f.text("description");
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) {
+        const auto found = require_described_lesson(tx, request);
+        put_lesson_description(tx, by, found.course.id, found.lesson.id, entered);
+    };
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    if (error.empty())
+        co_return http::response::redirect(request.path + "?done=saved");
+    co_return co_await render_description_editor(g, request, who, entered, error);
+}
+
+async::task<http::response> lesson_description_route(gateway& g, api_call& c)
+{
+    query_reader(c.request).reject_unread_fields();
+    auto body = [&](db::transaction& tx) { return require_described_lesson(tx, c.request); };
+    const auto found = co_await g.db.snapshot(body);
+    co_return http::response::json(200, {{"description", found.description}});
+}
+
+async::task<http::response> put_description_route(gateway& g, api_call& c)
+{
+    body_reader body(c.request);
+    const auto entered = body.text("description");
+    body.reject_unread_fields();
+    auto work = [&](db::transaction& tx) {
+        const auto found = require_described_lesson(tx, c.request);
+        return json_response(200,
+            {{"description", put_lesson_description(tx, c.by, found.course.id, found.lesson.id, entered)}});
+    };
+    co_return co_await write_idempotently(g, c, work);
+}
+
+} // namespace coursegate::web_gateway

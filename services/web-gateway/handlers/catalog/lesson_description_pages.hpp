@@ -1,0 +1,16 @@
+// A lesson's description: the author's page and the API.
+#pragma once
+
+#include "handlers/middleware/api_auth.hpp"
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET, POST /admin/courses/{course_id}/lessons/{lesson_id}/description
+async::task<http::response> lesson_description_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> lesson_description_form(gateway& g, http::request& request, const visitor& who);
+// GET, PUT /v1/courses/{course_id}/lessons/{lesson_id}/description
+async::task<http::response> lesson_description_route(gateway& g, api_call& c);
+async::task<http::response> put_description_route(gateway& g, api_call& c);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,35 @@
+#include "handlers/student/lesson_search.hpp"
+
+#include "handlers/student/dashboard.hpp"
+#include "handlers/student/lesson_panels.hpp"
+
+#include "coursegate/input/search.hpp"
+#include "coursegate/site/text_validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+async::task<http::response> lesson_search_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto query = validate_form_line(request.query.get("q").value_or(""), "q", 100);
+    const auto seen_by = reader_of(who);
+    const auto dashboard = co_await load_dashboard(g, who.user_id, seen_by);
+    const texts::localizer tr(g.pages.translations(), seen_by);
+    nlohmann::json data{{"search_query", query}};
+    for (const auto& c : dashboard.courses)
+        for (const auto& m : c.modules) {
+            auto found = nlohmann::json::array();
+            for (const auto& l : m.lessons)
+                if (input::matches_search(l.title, query))
+                    found.push_back(lesson_list_item(tr, l));
+            if (!found.empty())
+                data["modules"].push_back({{"lessons", found},
+                    {"heading", dashboard.courses.size() > 1 ? c.title + " · " + m.title : m.title}});
+        }
+    if (request.path.starts_with("/app/"))
+        co_return http::response::html(200, g.pages.render_content("found_lessons", data, seen_by).body);
+    co_return g.pages.render("found_lessons", data, seen_by);
+}
+
+} // namespace coursegate::web_gateway

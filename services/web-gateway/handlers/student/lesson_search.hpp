@@ -1,0 +1,11 @@
+// Finds the lessons of a student's courses by title.
+#pragma once
+
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /lessons?q=, and its part for the Mini App
+async::task<http::response> lesson_search_page(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway
