@@ -203,10 +203,7 @@ create view v_returned_goods as
 
 -- Refund requests that wait for the seller. A ticket that is scanned meanwhile was used after all.
 create view ticket_requests as
-    select f.ticket_id, f.number, f.show_id, f.show_number, f.show_title, f.course_id, f.starts_at, f.ends_at, f.kind_id,
-        f.kind_number, f.kind_title, f.order_id, f.nth, f.buyer_id, f.holder_id, f.holder_name, f.issue, f.state,
-        f.created_at, f.scanned_at, f.is_cancelled, f.is_offered, f.request, f.may_hand_over, f.may_give_back, t.asked_at,
-        f.has_door, f.recording_days, f.watched_at, f.may_watch
+    select f.*, t.asked_at
     from tickets t join ticket_facts f using (ticket_id)
     where t.request = 'asked' and t.state = 'valid' and f.scanned_at is null and f.watched_at is null;
 
