@@ -105,6 +105,28 @@ TEST_CASE("a proxied page admits the audience in slice.json, and the daemon rece
     CHECK(h.anonymous.get("/guests/1?day=2").header("Location") == "/login?next=%2Fguests%2F1%3Fday%3D2");
 }
 
+TEST_CASE("a page includes only the fragments that its reader may open, and survives a broken one")
+{
+    proxy_fixture h;
+    h.guests.next = [](wire::peer& p, const received_request& r) -> async::task<void> {
+        const std::string page = "<!--include /guests/1?a=1&amp;b=2-->[no student]<!--/include-->"
+                                 "<!--include /admin/guests-->[no staff]<!--/include-->"
+                                 "<!--include /open/broken-->[down]<!--/include-->";
+        const auto bytes =
+            r.target == "/open/broken"
+                ? std::string("nonsense\r\n\r\n")
+                : fragment_response("Page", r.target == "/open/1" ? page : "[" + r.target + "]");
+        co_await p.send(bytes);
+    };
+    const auto own = h.student.get("/open/1");
+    CHECK(own.contains("[/guests/1?a=1&b=2]"));
+    CHECK(base::to_string(h.guests.received.at(1).verified_caller().value().who.user_id) == h.anna);
+    CHECK_FALSE(own.contains("[no student]"));
+    CHECK(own.contains("[no staff]"));
+    CHECK(own.contains("[down]"));
+    CHECK(h.anonymous.get("/open/1").contains("[no student]"));
+}
+
 TEST_CASE("a signed-in user is not treated as anonymous while the database is down")
 {
     proxy_fixture h;

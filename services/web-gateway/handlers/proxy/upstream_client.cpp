@@ -45,21 +45,6 @@ std::vector<slices::navigation_entry> upstream_navigation(const std::vector<upst
     return out;
 }
 
-std::vector<site::menu_item> student_menu_items(const std::vector<upstream_daemon>& all)
-{
-    using slices::audience;
-    std::vector<site::menu_item> out;
-    for (const auto& daemon : all)
-        for (const auto& one : daemon.navigation) {
-            const auto has_app = [&](const slices::route& r) { return r.path == one.path && r.app; };
-            if (one.open_to == audience::students || one.open_to == audience::anybody)
-                out.push_back({one.path, one.title, one.open_to == audience::anybody,
-                    std::any_of(daemon.routes.begin(), daemon.routes.end(), has_app), one.icon,
-                    !one.only_for.empty()});
-        }
-    return out;
-}
-
 std::string mini_app_page_patterns(const std::vector<upstream_daemon>& all)
 {
     std::string out;
@@ -76,7 +61,8 @@ upstream_client::upstream_client(
 {}
 
 async::task<http::streaming_response> upstream_client::send(const upstream_daemon& daemon,
-    http::client_request request, const site::caller& by, std::string body_hash)
+    http::client_request request, const site::caller& by, std::string body_hash,
+    std::chrono::milliseconds max_timeout)
 {
     site::signed_request what{
         request.method, request.url, request.body, site::signed_headers(request.headers)};
@@ -86,7 +72,8 @@ async::task<http::streaming_response> upstream_client::send(const upstream_daemo
     request.url = daemon.url + request.url;
     request.upstream = daemon.name;
     request.destination = http::destination::internal;
-    request.deadline = timeout_;
+    const auto timeout = std::min(timeout_, max_timeout);
+    request.deadline = timeout;
     const auto began = steady_clock::now();
     auto response = co_await web_.open_stream(std::move(request));
     if (response)
@@ -94,7 +81,7 @@ async::task<http::streaming_response> upstream_client::send(const upstream_daemo
     const auto why = daemon.name + ": " + response.error().detail;
     if (http::is_definitely_unsent(response.error()))
         throw base::dependency_down(why);
-    throw upstream_error(steady_clock::now() - began < timeout_ ? 502 : 504, why);
+    throw upstream_error(steady_clock::now() - began < timeout ? 502 : 504, why);
 }
 
 } // namespace coursegate::web_gateway

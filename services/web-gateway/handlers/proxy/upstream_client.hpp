@@ -32,10 +32,8 @@ struct upstream_daemon
 std::vector<upstream_daemon> configured_upstreams(const std::vector<slices::slice>& all,
     const std::map<std::string, std::string>& urls, const std::vector<daemon_token>& tokens);
 
-// The daemons' pages for the navigation: all of them, those that students or anonymous visitors see, and
-// those that the Mini App has (patterns separated by a blank).
+// The daemons' navigation entries, and their pages that the Mini App has (patterns separated by a blank).
 std::vector<slices::navigation_entry> upstream_navigation(const std::vector<upstream_daemon>& all);
-std::vector<site::menu_item> student_menu_items(const std::vector<upstream_daemon>& all);
 std::string mini_app_page_patterns(const std::vector<upstream_daemon>& all);
 
 // A daemon was called, and its answer can't be passed on. 502: truncated or invalid; 504: timeout.
@@ -66,7 +64,8 @@ public:
     // If a crash follows the send, the daemon may have done the work, and the caller can't tell. The caller retries
     // with the same Idempotency-Key, which the daemon also received.
     async::task<http::streaming_response> send(const upstream_daemon& daemon, http::client_request request,
-        const site::caller& by, std::string body_hash);
+        const site::caller& by, std::string body_hash,
+        std::chrono::milliseconds max_timeout = std::chrono::milliseconds::max());
 
 private:
     std::vector<upstream_daemon> daemons_;

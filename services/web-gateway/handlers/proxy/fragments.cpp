@@ -1,0 +1,91 @@
+#include "handlers/proxy/fragments.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::chrono::seconds fragment_timeout{10}; // leaves time to send the page without the fragment
+constexpr int max_includes_per_page = 8;
+
+// Staff pages are never included, because a fragment passes none of their checks.
+const upstream_daemon* daemon_of_include(
+    const upstream_client& all, const std::string& target, const visitor& who)
+{
+    const auto is_open = [&](const slices::route& r) {
+        return r.method == "GET" && !r.fresh &&
+               slices::patterns_overlap(r.path, target.substr(0, target.find('?'))) &&
+               (r.open_to == slices::audience::anybody ||
+                   (r.open_to == slices::audience::students && who.is_authenticated()));
+    };
+    for (const auto& daemon : all.daemons())
+        if (std::ranges::any_of(daemon.routes, is_open))
+            return &daemon;
+    return nullptr;
+}
+
+async::task<std::optional<site::page_part>> fetch_include(
+    gateway& g, http::request& request, const visitor& who, upstream_client& all, std::string target)
+{
+    for (auto at = target.find("&amp;"); at != target.npos; at = target.find("&amp;", at + 1))
+        target.erase(at + 1, 4);
+    const auto* daemon = daemon_of_include(all, target, who);
+    if (daemon == nullptr)
+        co_return std::nullopt;
+    auto response = co_await fetch_fragment(g, request, who, all, *daemon, target);
+    const auto status = response.rest.status;
+    if (status != 200 && status != 422 && status != 429) // with the last two, a form explains its error
+        co_return std::nullopt;
+    co_return std::move(response.part);
+}
+
+} // namespace
+
+async::task<upstream_response> fetch_fragment(gateway& g, http::request& request, const visitor& who,
+    upstream_client& all, const upstream_daemon& daemon, std::string target)
+{
+    site::caller by;
+    by.who = who;
+    by.address = request.remote_address;
+    by.request_id = request.request_id;
+    http::client_request onward;
+    onward.method = "GET";
+    onward.url = std::move(target);
+    auto body_hash = base::sha256(onward.body);
+    auto response = co_await all.send(daemon, std::move(onward), by, std::move(body_hash), fragment_timeout);
+    co_return co_await read_upstream_response(g, std::move(response), by.who);
+}
+
+async::task<void> expand_includes(
+    gateway& g, http::request& request, const visitor& who, upstream_client& all, site::page_part& page)
+{
+    constexpr std::string_view opening = "<!--include ", closing = "<!--/include-->";
+    auto& html = page.body;
+    std::size_t at = 0;
+    try {
+        for (int n = 0; n < max_includes_per_page; ++n) {
+            at = html.find(opening, at);
+            const auto end = html.find(closing, at);
+            if (end == html.npos)
+                break;
+            const auto from = at + opening.size();
+            const auto target = html.substr(from, html.find("-->", from) - from);
+            const auto part = co_await fetch_include(g, request, who, all, target);
+            if (part) {
+                html.replace(at, end + closing.size() - at, part->body);
+                page.scripts.insert(page.scripts.end(), part->scripts.begin(), part->scripts.end());
+            }
+            at = part ? at + part->body.size() : end;
+        }
+    }
+    catch (const std::runtime_error& no) { // down, slow or broken: the page waits for no further fragment
+        if (async::is_cancellation(no))
+            throw;
+        request.log.warning("rendering a page without an included fragment", {{"detail", no.what()}});
+    }
+}
+
+} // namespace coursegate::web_gateway
