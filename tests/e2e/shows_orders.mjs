@@ -15,7 +15,7 @@ async function orderThree(page, checkPage) {
   await page.locator('.price').getByText('за 3 шт.').waitFor();
   await checkPage(page, 'three');
   await page.getByRole('link', { name: /^Купить за 900/ }).click();
-  await page.getByText('Войдите, чтобы купить «Попытка».').waitFor();
+  await page.getByText(/^Войдите, чтобы купить «Попытка» за 900/).waitFor();
   await page.goto(`${site}${params.buyer[1]}&next=${encodeURIComponent(new URL(page.url()).searchParams.get('next'))}`);
   await page.locator('main button').first().click();
   await page.waitForURL('**/profile/way-in?*'); // a link from staff asks for a permanent sign-in method first

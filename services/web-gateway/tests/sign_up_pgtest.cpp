@@ -183,6 +183,9 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
     s.g.sql("update billing.products set state = 'on_sale'");
     CHECK(b.get(back_to_product).contains("Sign in to buy “Python” for 1,500\u00a0₽."));
     CHECK(b.get(back_to_product + "%3Fcode%3DTEN").contains("Sign in to buy “Python”."));
+    const auto three = b.get(back_to_product + "%3Fquantity%3D3%26way%3Dtransfer%2520RUB%25201");
+    CHECK(three.contains("Sign in to buy “Python” for 4,500\u00a0₽."));
+    CHECK(three.text.find("Send code") < three.text.find("Sign in with Stepik"));
 
     const auto link = "href=\"" + back_to_product + "\"";
     for (const std::string provider : {"stepik", "telegram", "google"}) {

@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <sstream>
 
 namespace coursegate::web_gateway {
@@ -54,22 +55,22 @@ std::optional<base::uuid> product_id_from_path(std::string_view path)
     return id.has_value() ? std::optional(*id) : std::nullopt;
 }
 
-// Empty unless the price is beyond doubt: a promo code or a quantity changes it, and of several currencies the buyer chooses one.
+// The total. Empty unless it is beyond doubt: a promo code changes it, and of several currencies the buyer chooses one.
 std::string format_unambiguous_price(
     const offer_on_sale& offer, const std::string& query, const std::string& language)
 {
-    using enum base::currency;
     const auto asked = http::query::parse(query);
-    if (!asked.get("code").value_or("").empty() || asked.get("quantity").value_or("1") != "1")
+    const auto typed = asked.get("quantity").value_or("1");
+    std::uint8_t quantity = 0;
+    std::from_chars(typed.data(), typed.data() + typed.size(), quantity);
+    if (!asked.get("code").value_or("").empty() || quantity == 0)
         return {};
-    const auto is_named = [&](const auto& price) { return query.find(price.first) != query.npos; };
-    const bool names_currency = std::ranges::any_of(offer.prices, is_named);
+    const auto way = asked.get("way").value_or(""); // "stripe USD 1900"
     std::vector<std::string> possible;
-    for (const auto currency : {rub, uah, usd, eur}) {
-        const auto price = offer.prices.find(std::string(to_string(currency)));
-        if (price != offer.prices.end() && (!names_currency || is_named(*price)))
-            possible.push_back(base::format_money({price->second, currency}, language));
-    }
+    for (const auto& [currency, amount] : offer.prices)
+        if (way.empty() || way.find(" " + currency + " ") != way.npos)
+            possible.push_back(
+                base::format_money({amount * quantity, base::parse_currency(currency).value()}, language));
     return possible.size() == 1 ? possible.front() : std::string();
 }
 
@@ -163,10 +164,15 @@ async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& req
         args);
 }
 
+bool is_checkout_path(const std::string& next)
+{
+    return product_id_from_path(next.substr(0, next.find_first_of("?#"))).has_value();
+}
+
 bool needs_receipt_email(const std::string& next)
 {
     const auto query = next.find('?');
-    return query != next.npos && product_id_from_path(std::string_view(next).substr(0, query)) &&
+    return query != next.npos && is_checkout_path(next) &&
            http::query::parse(next.substr(query + 1)).get("way").value_or("").starts_with("yookassa ");
 }
 

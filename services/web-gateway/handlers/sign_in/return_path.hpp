@@ -33,6 +33,9 @@ std::string saved_return_path(const http::request& request);
 void save_lesson_return_path(const http::request& request, http::response& response, const std::string& next);
 std::string saved_lesson_return_path(const http::request& request);
 
+// Whether `next` is the page of a product, or a page below it.
+bool is_checkout_path(const std::string& next);
+
 // The sentence that says what signing in is for: "Sign in to buy “Python” for 1 500 ₽". Titles and prices come
 // from the database, never from `next`. Empty if there is nothing to say, or the database is down.
 async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& request, std::string next);

@@ -88,21 +88,21 @@ async::task<http::response> render_login_page(
     auto methods = provider_buttons_json(g, reader_of(request).language, next);
     data["first"] = methods.at("first");
     const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another method once
+    // A buyer may have neither Stepik nor Telegram, so checkout begins with the email field and its button.
+    const bool is_email_first = is_checkout_path(next) && is_sign_in_method_enabled(g, "email");
     for (auto& method : data["first"])
-        method["main"] = method["main"].get<bool>() && !came_by_stepik;
-    // Telegram provides no email address, so its button is below the email field and checkout need not ask later.
-    if (auto& first = data["first"];
-        needs_receipt_email(next) && !first.empty() && first.back()["is_stepik"] == false)
-    {
-        data["receipt"] = first.back();
-        data["keeps_receipt"] = true;
-        first.erase(first.size() - 1);
-    }
+        method["main"] = method["main"].get<bool>() && !came_by_stepik && !is_email_first;
+    // Telegram provides no email address, so its button takes the one from the field and checkout need not ask later.
+    const bool keeps_receipt =
+        needs_receipt_email(next) && !data["first"].empty() && data["first"].back()["is_stepik"] == false;
+    data["keeps_receipt"] = keeps_receipt;
+    if (is_email_first || keeps_receipt)
+        data["after_email"].swap(data["first"]);
     data["others"] = methods.at("others");
     const bool has_others = is_sign_in_method_enabled(g, "code") ||
                             is_sign_in_method_enabled(g, "password") || !methods.at("others").empty();
     data["folds"] = has_others && (!methods.at("first").empty() || is_sign_in_method_enabled(g, "email"));
-    data["has_first"] = !methods.at("first").empty();
+    data["has_first"] = !data["first"].empty();
     data["unfolded"] = !feedback.error.empty() || !feedback.next_step.empty() || came_by_stepik;
     data["here"] = with_next_param("/login", next);
     co_return render_login_form(g, request, login_purpose, "login", data, status);
