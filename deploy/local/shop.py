@@ -138,7 +138,7 @@ def sell_show(api, control, buyer):
             return show["path"]
         if not show["held"]:
             with contextlib.suppress(Refused):
-                buyer.send(show["path"], f"/shop/{kind}/order", quantity="2")
+                buyer.send(show["path"] + "?quantity=2", f"/shop/{kind}/order")
         for payment in control("GET", "payments", None)["payments"]:
             if payment["status"] == "pending":
                 control("POST", f"payments/{payment['payment']}/pay", {})

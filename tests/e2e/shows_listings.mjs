@@ -23,5 +23,5 @@ await inBrowser('seasons', async ({ signedIn, checkPage }) => {
   await checkPage(page, 'show');
   await page.getByRole('button', { name: 'Занять место' }).click();
   await page.waitForURL(/\/purchases\//);
-  await page.locator('main a.main[href="/tickets"]').waitFor();
+  await page.locator('.ticket-qr').waitFor();
 });

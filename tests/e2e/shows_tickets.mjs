@@ -1,26 +1,37 @@
 // shows_tickets.mjs SITE PICTURES ASKED: the browser's part of shows/test_tickets.py.
+import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
 const [site, , given] = process.argv.slice(2);
 const params = JSON.parse(given);
-const press = (page, name) => page.getByRole('button', { name }).click();
+const taps = [];
+const tap = (what) => { taps.push(what); return what.click(); };
+const assertTaps = (count) => assert.equal(taps.splice(0).length, count);
+const press = (page, name) => tap(page.getByRole('button', { name }));
 
 await inBrowser('tickets', async ({ signedIn, checkPage }) => {
   const [anna, friend, seller] = await Promise.all([signedIn('phone', params.anna), signedIn('phone', params.friend), signedIn('desk', params.seller)]);
 
-  await anna.goto(`${site}/tickets/${params.tickets[0]}/hand-over`);
+  await anna.goto(`${site}/tickets`);
+  const transfer = anna.locator(`[href="/tickets/${params.tickets[0]}/hand-over"]`);
+  await transfer.evaluate((a) => { a.closest('details').open = true; }); // as it is for a person with one ticket
+  await tap(transfer);
   await press(anna, 'Создать ссылку для друга');
   const link = await anna.getByLabel('Отправьте эту ссылку другу').inputValue();
+  assertTaps(2);
   await checkPage(anna, 'link');
   await friend.goto(link);
   await checkPage(friend, 'offer');
   await press(friend, 'Принять билет');
-  await friend.getByRole('link', { name: 'Вернуть билет' }).click();
+  await friend.locator('.ticket-qr').waitFor();
+  assertTaps(1);
+  await tap(friend.getByRole('link', { name: 'Вернуть билет' }));
   await friend.getByText(/К возврату: 250\s₽.*50\s% цены/).waitFor();
   await friend.getByText('Деньги получите не вы').waitFor();
   await checkPage(friend, 'give-back');
   await press(friend, 'Вернуть билет');
   await friend.getByText('Билет возвращён').waitFor();
+  assertTaps(2);
 
   await anna.goto(`${site}/tickets/${params.tickets[2]}/name`);
   await anna.getByLabel('Кто придёт по этому билету?').fill('Мария Петрова');
@@ -29,7 +40,7 @@ await inBrowser('tickets', async ({ signedIn, checkPage }) => {
   await anna.getByText('Мария Петрова').first().waitFor();
 
   await anna.goto(`${site}/tickets/${params.late}/give-back`);
-  await press(anna, 'Попросить о возврате');
+  await press(anna, 'Запросить возврат');
   await anna.getByText('Мы сообщим ответ продавца').waitFor();
   await seller.goto(`${site}/admin`);
   await seller.locator('a[href$="/requests"]').click();

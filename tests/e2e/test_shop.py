@@ -12,9 +12,11 @@ import re
 import pytest
 
 from shop import set_up_shop, put_on_sale, sell_review_package, fill_product_page
+from support.box_office import add_show, in_hours
 from support.access_expiry import check_access_expiry
 from support.node import SCREENSHOTS, run_node
 from support.legacy_worker import run_legacy_worker
+from support.school import School
 from support.world import COURSE, TOKEN, eventually, free_port
 
 SCREENS = ("desk", "phone")
@@ -88,9 +90,14 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
         opening="at_once",
         **{f"opens-{COURSE}.0.0": "on"},
     )
+    world.start("box-office", APP_URL=world.gateway_url)
+    school, day = School.from_world(world), in_hours(72)[:10]
+    school.seller = world.visitor("author@example.org")
+    times = {"starts_at": f"{day}T16:00:00Z", "ends_at": f"{day}T18:00:00Z"}
+    event = add_show(school, [("Entry", "700", None)], title="Live coding", place="Tverskaya 7", **times)["path"]
     ((student, _),) = world.enrol(1, accounts=False)
     earlier = [user for user, in world.sql("select id::text from accounts.users")]
-    print(run_node("guest_checkout.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, mail, student))
+    print(run_node("guest_checkout.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, mail, student, event))
     created = world.sql(
         "select u.created_by, u.telegram_id is not null, count(o.paid_at) from accounts.users u"
         " left join billing.orders o on o.user_id = u.id where u.created_by like 'sign-in/%%'"
@@ -98,6 +105,7 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
         earlier,
     )
     assert created == [
+        ("sign-in/email", False, 1),
         ("sign-in/email", False, 1),
         ("sign-in/stepik", True, 1),
         ("sign-in/telegram", True, 1),

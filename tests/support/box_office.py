@@ -90,12 +90,12 @@ def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes
 
 def order(person, show, kind=0, quantity=1, came_by=None):
     """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
+    product = show["kinds"][kind]["kind_id"]
     page = person.send(
-        show["path"] + (f"?from={came_by}" if came_by else ""),
-        f"/shop/{show['kinds'][kind]['kind_id']}/order",
+        f"{show['path']}?kind={product}&quantity={quantity}&from={came_by or ''}",
+        f"/shop/{product}/order",
         quantity=str(quantity),
-        kind=None,
-    )  # the ticket type selector is outside the forms
+    )
     return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
 

@@ -107,7 +107,7 @@ class ConcurrentBuyers:
             {
                 "csrf": self.csrf[buyer],
                 "once": uuid.uuid4(),
-                "way": "any RUB 50000",
+                "way": f"yookassa RUB {50000 * quantity}",
                 "quantity": quantity,
                 "email": f"buyer.{buyer}@example.org",
             },

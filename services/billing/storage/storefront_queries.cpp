@@ -4,8 +4,9 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(
-    content_view, (), (product_id, course_id, course, lessons, videos, seconds, path, action_label))
+BOOST_DESCRIBE_STRUCT(content_view, (),
+    (product_id, course_id, course, lessons, videos, seconds, path, action_label, confirmation_path))
+BOOST_DESCRIBE_STRUCT(product_gain, (), (videos, new_videos, has_new_goods, adds_nothing))
 BOOST_DESCRIBE_STRUCT(item_description, (), (about, note))
 
 namespace {
@@ -17,9 +18,11 @@ constexpr db::statement select_content_views{"billing.shown_parts", R"(
       coalesce(g.path, '') as path, (select picture_id from billing.product_pictures p
         where p.product_id = c.product_id and p.kind = 'cover') as picture_id,
       coalesce((select a.action_label from billing.v_goods_actions a
-        where a.item_id = g.item_id and a.slice = g.slice limit 1), '') as action_label
+        where a.item_id = g.item_id and a.slice = g.slice limit 1), '') as action_label,
+      d.image_path, coalesce(d.confirmation_path, '') as confirmation_path
     from billing.product_contents c left join catalog.v_course_heads h using (course_id)
     left join learning.v_covers v using (course_id) left join billing.v_goods g on g.item_id = c.item_id
+    left join billing.v_goods_displays d on d.item_id = c.item_id and d.slice = g.slice
     cross join lateral (select count(*) as lessons, min(s.module_title) as module, min(s.lesson_title) as lesson,
         coalesce(sum((select count(*) from catalog.v_lesson_media m
           where m.course_id = s.course_id and m.lesson_id = s.lesson_id)), 0)::bigint as videos,
@@ -55,10 +58,16 @@ constexpr db::statement select_owned_products{"billing.products_had", R"(
       and exists (select from jsonb_to_recordset(contents) as c(item_id uuid)
         left join billing.v_goods_terms t using (item_id) where t.is_once is not false))"};
 
+constexpr db::statement select_redundant_products{
+    "billing.redundant_products", "select product_id from billing.v_redundant_products where user_id = $1"};
+
+constexpr db::statement select_product_gain{
+    "billing.product_gain", "select * from billing.product_gains($1, array[$2::uuid])"};
+
 constexpr db::statement select_item_descriptions{"billing.select_item_descriptions", R"(
-    select t.about, coalesce(s.note, '') as note
+    select t.about, coalesce((select s.note from billing.v_goods_standings s
+      where s.item_id = c.item_id and s.user_id = $2 order by s.is_had desc, s.note limit 1), '') as note
     from billing.product_contents c join billing.v_goods_terms t using (item_id)
-    left join billing.v_goods_standings s on s.item_id = c.item_id and s.user_id = $2
     where c.product_id = $1 order by t.is_once desc, c.item_id)"};
 
 constexpr db::statement select_products_to_renew{"billing.products_to_renew",
@@ -98,6 +107,8 @@ std::vector<content_view> load_product_contents(db::transaction& tx, const std::
         auto p = db::read<content_view>(r);
         if (const auto own = db::get_optional<base::uuid>(r, "picture_id"))
             p.cover = "/shop/" + base::to_string(p.product_id) + "/pictures/" + base::to_string(*own);
+        else if (const auto image = db::get_optional<std::string>(r, "image_path"))
+            p.cover = *image;
         else if (const auto cover = db::get_optional<base::uuid>(r, "cover_id"))
             p.cover = "/covers/" + base::to_string(*cover);
         p.part = db::get_optional<std::string>(r, "part").value_or("");
@@ -134,6 +145,16 @@ std::set<base::uuid> products_with_lesson(db::transaction& tx, std::int64_t cour
 std::set<base::uuid> owned_products(db::transaction& tx, const base::uuid& user_id)
 {
     return read_product_ids(tx.exec(select_owned_products, user_id));
+}
+
+std::set<base::uuid> redundant_products(db::transaction& tx, const base::uuid& user_id)
+{
+    return read_product_ids(tx.exec(select_redundant_products, user_id));
+}
+
+product_gain load_product_gain(db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id)
+{
+    return db::read_first<product_gain>(tx.exec(select_product_gain, user_id, product_id)).value();
 }
 
 std::set<base::uuid> renewable_products(db::transaction& tx, const base::uuid& user_id)

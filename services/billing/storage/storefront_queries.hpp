@@ -1,6 +1,8 @@
 // What the shop shows of products: their contents, according to the courses' current structure.
 #pragma once
 
+#include "domain/product_gain.hpp"
+
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -19,13 +21,14 @@ struct content_view
     base::uuid product_id{};
     std::int64_t course_id = 0;
     std::string course; // its title
-    std::string cover;  // the path of the product's image, else of the course's; empty: none
+    std::string cover;  // the path of the product's image, else of the item's or the course's; empty: none
     std::string part;   // title of the module, lesson or other daemon's goods; empty: the whole course
     int lessons = 0;
     int videos = 0;
     int seconds = 0;          // of the videos whose length is known
     std::string path;         // for another daemon's goods: where the buyer uses them
     std::string action_label; // catalogue text for the button to `path`; empty: the button shows the title
+    std::string confirmation_path; // of the fragment that shows the purchased item; empty: none
 };
 std::vector<content_view> load_product_contents(db::transaction& tx, const std::vector<base::uuid>& products);
 
@@ -55,6 +58,9 @@ std::set<base::uuid> products_with_lesson(
     db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id);
 // Products that the user has bought and whose term has not ended, except those that people buy repeatedly.
 std::set<base::uuid> owned_products(db::transaction& tx, const base::uuid& user_id);
+// Products on sale that would add nothing to what the user has, whether bought, earned or given.
+std::set<base::uuid> redundant_products(db::transaction& tx, const base::uuid& user_id);
+product_gain load_product_gain(db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
 // Products that the user has bought and can renew: they are on sale, for a term of days, a month or a year.
 std::set<base::uuid> renewable_products(db::transaction& tx, const base::uuid& user_id);
 // When the user's term of this product ends, if buying the product again would extend that term.

@@ -567,3 +567,49 @@ TEST_CASE("a failed payment shows why and can be retried; a partial payment asks
     });
     CHECK(page_contains(s.get_page(purchase), "still due"));
 }
+
+TEST_CASE(
+    "the purchase box says what a product adds, and the shop promotes none that adds nothing", "[buyer]")
+{
+    storefront_fixture s;
+    s.sql(
+        "insert into learning.stepik_modules (course_id, module_id, position, title) values (5, 51, 1, 'One');"
+        "insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,"
+        " gradable_steps, first_seen_at) select 5, 500 + n, 51, n, 'Lesson', 1, 1, now() from generate_series(1, 3) n;"
+        "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media)"
+        " values (5, 501, 1, 'aaaaaaaa'), (5, 502, 1, 'bbbbbbbb'), (5, 502, 2, 'cccccccc')");
+    const auto unlock = [&](const std::string& lesson) {
+        s.sql(
+            "insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,"
+            " cause, lane) values (gen_random_uuid(), '" +
+            base::to_string(s.anna.user_id) + "', 5, " + lesson +
+            ", 'x', 'x', 'confirmed', 'passed', 'fresh')");
+    };
+    const auto box_has = [&](std::string_view text) {
+        return page_contains(
+            s.get_page("/shop/" + base::to_string(s.product) + "?way=yookassa%20RUB%20150000"), text);
+    };
+    const auto is_promoted = [&] { return page_contains(s.get_page("/shop"), "1,500"); };
+    CHECK_FALSE(box_has("You already have"));
+    unlock("501");
+    CHECK(box_has("New videos for you: 2 of 3."));
+    CHECK(box_has("data-may-go-on"));
+    CHECK(is_promoted());
+
+    unlock("502");
+    s.sql("update access.grants set end_date = now() + interval '10 years'"); // Boomstream always has one
+    CHECK(box_has("This purchase adds no new ones."));
+    CHECK_FALSE(box_has("data-may-go-on"));
+    CHECK_FALSE(box_has("buy-bar"));
+    CHECK_FALSE(is_promoted());
+    CHECK(page_contains(s.gateway.get(s.add_visitor("eve@example.org"), "/shop").text, "1,500"));
+
+    s.sql("update billing.seller_courses set for_buyers_since = now()"); // lesson 503 will get a video
+    CHECK(is_promoted());
+    s.sql("update billing.seller_courses set for_buyers_since = null;"
+          "insert into accounts.student_ends select id, 5, now() + interval '1 day' from accounts.users");
+    CHECK(box_has("This purchase covers future access."));
+    CHECK(is_promoted());
+    s.sql("update access.grants set state = 'revoked', revoked_by = 'x' where lesson_id = 501");
+    CHECK(box_has("New videos for you: 1 of 3."));
+}

@@ -150,6 +150,7 @@ def test_offer_card_follows_the_sellers_own_product(e, anna):
     assert re.search(r"data-price>1\s500\s₽", anna.get(e.page)) and card["path"] in html.unescape(anna.get(e.page))
     e.buy_and_lower_price(anna)
     wait_for_offer({**card, "prices": {"RUB": 99050, "XTR": 900}, "places_left": 2})
+    assert card["path"] not in html.unescape(anna.get(e.page)), "the buyer is offered the product again"
     assert [(o["title"], o["amount"]) for o in world.gateway("GET", e.api)["orders"]] == [
         ("Курс с наставником", "1500.00")
     ]
@@ -231,7 +232,7 @@ def tip_by_each_payment_method(e, anna, boris):
     return by_card
 
 
-def refund_and_check_totals(e, anna, by_card):
+def refund_and_check_totals(e, anna, boris, by_card):
     world = e.world
     assert eventually(
         120,
@@ -274,7 +275,7 @@ def refund_and_check_totals(e, anna, by_card):
     go_live(e.school, e.show)
     go_live(e.school, e.show, "over")
     world.gateway("PATCH", e.api, {"product_id": e.product})
-    assert "data-price>990,50" in anna.get(e.page)
+    assert "data-price>990,50" in boris.get(e.page)
 
 
 def test_tips_by_every_payment_method_reach_the_chat_and_the_ledger(school, e, anna, boris):
@@ -286,10 +287,10 @@ def test_tips_by_every_payment_method_reach_the_chat_and_the_ledger(school, e, a
         "live_sales.mjs",
         show=e.id,
         author=school.sign_in_link(box_office.SELLER),
-        viewer=school.sign_in_link(anna.email),
+        viewer=school.sign_in_link(boris.email),
         bot=BOT_TOKEN,
         telegram=box_office.add_telegram(school, oleg).id,
         sandbox=school.world.sandbox_url,
         source=e.source,
     )
-    refund_and_check_totals(e, anna, by_card)
+    refund_and_check_totals(e, anna, boris, by_card)

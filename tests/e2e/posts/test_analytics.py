@@ -52,11 +52,7 @@ def buy_after_sign_in(school, path, product):
     """An anonymous visitor opens `path`, signs in by its button, and orders on the page that the sign-in leads to."""
     buyer = Visitor(school.world.gateway_url)
     page = buyer.get(path)
-    login = (
-        link_on(page, r'/login\?next=[^"]+')
-        if "/login?next=" in page
-        else "/login?" + urllib.parse.urlencode({"next": link_on(page, r'/events/[^"]+kind=[^"]+')})
-    )
+    login = link_on(page, r'/login\?next=[^"]+')
     email = f"reader-{uuid.uuid4().hex[:8]}@example.org"
     page = buyer.send(
         login, "/login", email=email, code=school.world.gateway("POST", "/v1/users", {"email": email})["boom_code"]

@@ -98,7 +98,7 @@ def test_course_without_a_seller_offers_only_free_seats(school):
     show = add_show(school, kinds=(("Место", "0", 5), ("Первый ряд", "300", None)), course_id=85)
     assert world.gateway("GET", f"/v1/shows/{show['show_id']}")["missing"][0] == "seller"
     buy(school, guest, show)
-    assert f"/shop/{show['kinds'][1]['kind_id']}/order" not in guest.get(show["path"])
+    assert "/order" not in guest.get(f"{show['path']}?kind={show['kinds'][1]['kind_id']}")
     assert "Первый ряд" not in seller(school).get("/admin/sales/products") and guest.email not in seller(school).get(
         "/admin/sales/orders"
     )
@@ -218,10 +218,12 @@ def test_season_ticket_admits_until_it_is_refunded(school):
             0
         ]
 
-    bought = extract_order_id(holder.send(path, f"{path}/order", way="any RUB 150000"))
+    bought = extract_order_id(holder.send(path, f"{path}/order", way="yookassa RUB 150000"))
     pay(school, bought)
     assert receipts_of(school, bought) == [("payment", "full_payment", "cashless", "1500.00")]
     assert online["join_url"] in holder.get(online["path"]) and online["join_url"] not in stranger.get(online["path"])
+    library = holder.get("/library")
+    assert 'data-kind="season_pass"' in library and online["path"] in library and later["path"] not in library
     update_show(school, online, starts_at=in_hours(50), ends_at=in_hours(52), join_url=online["join_url"])
     eventually(
         120,
@@ -230,13 +232,15 @@ def test_season_ticket_admits_until_it_is_refunded(school):
     )
     assert pass_of(later) not in holder.get(later["path"]) and pass_of(hall) not in stranger.get(hall["path"])
     action, fields, _ = next(form for form in _Forms(stranger.get(hall["path"])).all if form[0].endswith("/order"))
-    stranger.get(f"/shop/{pass_of(hall)}/order", {**fields, "way": "any RUB 0"})
+    stranger.get(f"/shop/{pass_of(hall)}/order", {**fields, "way": " RUB 0"})
     assert not world.sql("select 1 from billing.orders where user_id = %s", stranger.id)
 
     school.browse("shows_listings.mjs", step="take", person=school.sign_in_link(holder.email), show=hall["path"])
     ticket = "select state, may_hand_over from tickets.ticket_facts where holder_id = %s"
     eventually(120, "the holder has a ticket", lambda: world.sql(ticket, holder.id) == [("valid", False)])
-    assert " 422 " in expect_rejection(lambda: stranger.get(action, {**fields, "quantity": "2"}))
+    assert " 422 " in expect_rejection(
+        lambda: stranger.get(action, {**fields, "quantity": "2", "way": "yookassa RUB 100000"})
+    )
     assert places_left(stranger, hall) == 1
 
     world.gateway("POST", f"/v1/orders/{bought}/refund", {"amount": "1500", "reason": "Передумала"})

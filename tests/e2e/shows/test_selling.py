@@ -95,7 +95,11 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     world.sql("update accounts.users set locale = 'en', time_zone = 'Asia/Tokyo' where id = %s returning 1", waiter.id)
     buy(school, buyer, show, quantity=2, came_by="post")
     assert ">Ваш билет<" in buyer.get(show["path"])
-    waiter.send(show["path"], f"/shop/{show['kinds'][0]['kind_id']}/waiting", kind=None)
+    stalls, balcony = (kind["kind_id"] for kind in show["kinds"])
+    after_sign_in = f"/shop/{balcony}?way=yookassa%20RUB%2030000"
+    assert "data-may-go-on" in waiter.get(after_sign_in)
+    assert "data-may-go-on" not in buyer.get(after_sign_in) and "У вас уже есть билет" in buyer.get(after_sign_in)
+    waiter.send(f"{show['path']}?kind={stalls}", f"/shop/{stalls}/waiting")
     assert "Your waitlist position: 1" in waiter.get(show["path"])
     assert "сообщим об этом 2 участникам" in author.get(f"/admin{show['path']}/edit")
 
@@ -108,8 +112,8 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     eventually(
         120, "both hear of the new place", lambda: notifications(world, show) == [(person, 1) for person in both]
     )
-    in_tokyo = datetime.datetime.fromisoformat(show["starts_at"]) + datetime.timedelta(hours=9)
-    phone.wait_for_message("New venue", f"at {in_tokyo:%H:%M} and ends", "Арбат", limit=120)
+    at_venue = datetime.datetime.fromisoformat(show["starts_at"]) + datetime.timedelta(hours=3)
+    phone.wait_for_message("New venue", f"at {at_venue:%H:%M} (Moscow, UTC+3)", "Арбат", limit=120)
     edit_show(author, show, **{"kinds[0].remove": "on"})
     now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
     assert ([kind["is_on"] for kind in now["kinds"]], now["sold"], now["sequence"]) == ([False, True], 2, 1), now
@@ -167,7 +171,7 @@ def test_course_show_is_visible_only_to_students(school):
     world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
     reader = world.visitor(student["email"])
     eventually(120, "the student sees the show", lambda: "Разбор задач" in reader.get("/events"))
-    assert link in reader.get(lesson["path"]) and 'href="/events"' in reader.get("/profile")
+    assert link in reader.get(lesson["path"]) and 'href="/events"' in reader.get("/shop")
     assert " 404 " in expect_rejection(lambda: guest.get(lesson["path"])) and "Разбор задач" not in guest.get("/events")
     edit_show(seller(school), lesson, join_url=f"{link}-2")
     eventually(120, "the student hears of the new link", lambda: (student["id"], 1) in notifications(world, lesson))

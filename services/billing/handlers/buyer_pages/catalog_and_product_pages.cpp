@@ -402,7 +402,8 @@ nlohmann::json payment_options_json(
         entered.payment_option_key = w.form_key();
         out.push_back(
             {{"key", w.form_key()}, {"price", format_price(tr, w.price)}, {"is_free", w.price.parts == 0},
-                {"take", tr.text(v.limit.is_free_seat ? say("Reserve a seat") : say("Get it for free"))},
+                {"take", tr.text(v.limit.is_free_seat || v.what.happens_at ? say("Reserve a seat")
+                                                                           : say("Get it for free"))},
                 {"button", pay_button_label(tr, w)},
                 {"sign_in", "/login?next=" + base::percent_encode(checkout_path(v.what.product_id, entered))},
                 {"how", w.provider.empty() ? std::string()
@@ -427,7 +428,7 @@ void add_quantity_links(nlohmann::json& data, const product_view& v, checkout_fi
     data["quantity"] = v.quantity == 1 ? std::string() : std::to_string(v.quantity);
     data["came_by"] = entered.came_by;
     data["source_query"] = source_tag_query(entered);
-    data["has_quantities"] = v.limit.max_quantity > 1;
+    data["has_quantities"] = v.limit.max_quantity > 1 && (!v.payment_options.empty() || v.quantity > 1);
     data["is_code_for_one"] = v.has_code && v.is_code_for_one;
     data["is_free_place"] = v.limit.is_free_seat;
     data["costs_nothing"] = v.what.is_free();

@@ -17,7 +17,8 @@ async::task<http::response> seller_shop_page(const context& ctx, http::request& 
 // ?code=: a promo code; ?lesson=: the lesson that the buyer came from; ?way=: the payment method that the buyer chose
 // before signing in; ?quantity=: how many items; ?from=: the tracking tag, which the lists of products pass on.
 // ?amount= and ?currency=: what the buyer wants to pay for a product with a custom amount. No parameter orders
-// anything: shop.js sends the form if this browser has pressed "Buy".
+// anything: shop.js sends the form if this browser has pressed "Buy". ?box=1: only the purchase box, which the
+// page of a listing includes.
 async::task<http::response> product_page(const context& ctx, http::request& request, const visitor& who);
 
 // Call before a promo code is checked. Returns too_many_codes if the visitor has entered too many wrong codes within
@@ -42,6 +43,7 @@ struct checkout_fields
     std::string came_by{};  // the ?from= tag
     std::string amount{};   // as entered; only a product with a custom amount reads it
     std::string currency{}; // of `amount`: "RUB"
+    bool is_box_only = false;
 };
 // Reads ?code=, ?way=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws `request_error` naming "lesson"
 // or "quantity".

@@ -40,24 +40,6 @@ base::uuid derive_order_id(const visitor& who, const std::string& once, const st
     return out;
 }
 
-// The page of a listing knows the price of one item and not the providers, so its key has that price and names the
-// provider "any". Without a payment method the provider is empty, and the order's page says so.
-payment_option resolve_payment_option(db::transaction& tx, const visitor& who, const base::uuid& product_id,
-    const std::string& key, int quantity)
-{
-    auto out = payment_option::from_form_key(key);
-    if (out.provider != "any")
-        return out;
-    out.provider.clear();
-    out.price.parts =
-        std::min(out.price.parts, std::numeric_limits<std::int64_t>::max() / max_order_quantity) * quantity;
-    const auto p = out.price.parts > 0 ? find_product(tx, product_id) : std::nullopt;
-    const auto options =
-        p ? list_payment_options(tx, p->seller_id, {out.price}, who, p->places_left.has_value())
-          : std::vector<payment_option>();
-    return options.empty() ? out : options.front();
-}
-
 // Throws `request_error` naming "email".
 order_input build_order_input(const visitor& who, const base::uuid& product_id,
     const checkout_fields& entered, const payment_option& chosen)
@@ -177,7 +159,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     if (is_lent)
         co_return redirect_to_sign_in_setup(checkout_path(product_id, entered));
 
-    auto chosen = payment_option::from_form_key(*option);
+    const auto chosen = payment_option::from_form_key(*option);
     const auto order_id =
         derive_order_id(who, once, *option + "\n" + title_with_quantity(entered.code, entered.quantity));
     entered.refusal = co_await begin_promo_attempt(ctx, who, entered.code);
@@ -189,7 +171,6 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         sold_out = title_if_sold_out(tx, product_id, who.user_id);
         if (sold_out)
             return;
-        chosen = resolve_payment_option(tx, who, product_id, *option, entered.quantity);
         auto params = build_order_input(who, product_id, entered, chosen);
         params.order_id = order_id;
         params.network = buyer_network(ctx, request);

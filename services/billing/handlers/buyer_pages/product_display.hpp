@@ -26,6 +26,9 @@ std::string format_access_term(const site::page_translator& tr, const product& p
 std::string format_content_summary(
     const site::page_translator& tr, const std::vector<content_view>& parts, const std::string& title);
 
+// What the purchase adds for a person who has some of its videos; empty for everybody else.
+std::string format_product_gain(const site::page_translator& tr, const product_gain& gain);
+
 // "3 seats left", "Sold out"; empty for an unlimited product.
 std::string format_seats_left(const site::page_translator& tr, std::optional<int> left);
 // "1 500 ₽", or "Free".

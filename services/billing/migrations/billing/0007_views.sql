@@ -207,18 +207,19 @@ create view v_home_items as select distinct * from v_library_items where was_pai
 
 -- What each product would add for the buyer, who may have access from any source. `new_videos` are those without
 -- access now. A product also adds something if it outlasts the present access, has goods that the buyer lacks, or has
--- lessons that will need a purchase once they get a video.
+-- lessons that will need a purchase once they get a video. A purchase outlasts a student's own expiry, but not the course's.
 create function product_gains(buyer uuid, wanted uuid[])
 returns table (product_id uuid, videos int, new_videos int, has_new_goods boolean, adds_nothing boolean)
 language plpgsql stable security definer set search_path = billing, pg_temp as $$
 begin
     return query
     with unlocked as materialized (
-        select g.course_id, g.lesson_id, g.end_date, g.entitled_by from access.v_grants g
+        select g.course_id, g.lesson_id, g.entitled_by from access.v_grants g
         where g.user_id = buyer and g.state = 'confirmed' and g.revoked_by is null),
     held as materialized (
-        select u.course_id, u.lesson_id, coalesce(u.end_date, 'infinity') as until, false as by_rule
-        from unlocked u where u.entitled_by is null
+        select u.course_id, u.lesson_id, coalesce(x.access_until, 'infinity') as until, false as by_rule
+        from unlocked u left join accounts.v_student_ends x on x.user_id = buyer and x.course_id = u.course_id
+        where u.entitled_by is null
         union all select e.course_id, e.lesson_id, coalesce(e.until, 'infinity'), e.by_rule
         from access.v_entitlements e where e.user_id = buyer and e.since <= now()),
     lessons as materialized (

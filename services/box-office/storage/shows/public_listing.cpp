@@ -11,6 +11,9 @@ constexpr db::statement select_visible_shows{"tickets.shows_for", R"(
             and r.why <> 'staff' and tickets.is_still_watchable(s, r.recording_days)))
     order by case when ends_at > now() then starts_at end, starts_at desc, show_id limit 100)"};
 
+constexpr db::statement select_recording_ends{"tickets.recording_ends",
+    "select show_id, until from tickets.v_home_items where user_id = $1 and kind = 'recording'"};
+
 constexpr db::statement select_is_visible{"tickets.is_visible_to",
     "select 1 from tickets.shows s where show_id = $1 and tickets.is_visible_to(s, $2)"};
 
@@ -50,12 +53,6 @@ constexpr db::statement select_admission{"tickets.admission_of", R"(
         from tickets.v_stream_rights where show_id = $1 and user_id = $2) r
     where s.show_id = $1)"};
 
-constexpr db::statement select_show_seller{"tickets.seller_of_show", R"(
-    select p.seller_id, p.seller, p.contact,
-        exists (select from billing.v_sellers_with_terms t where t.seller_id = p.seller_id) as has_terms
-    from tickets.kinds k join billing.v_listed_products p on p.item_id = k.kind_id
-    where k.show_id = $1 and p.seller_id is not null limit 1)"};
-
 constexpr db::statement select_poster{"tickets.find_poster",
     "select jpeg from tickets.posters join tickets.shows using (show_id) where show_id = $1 and poster_id = $2"};
 
@@ -64,6 +61,14 @@ constexpr db::statement select_poster{"tickets.find_poster",
 std::vector<show> list_visible_shows(db::transaction& tx, const base::uuid& user_id)
 {
     return db::read_all<show>(tx.exec(select_visible_shows, user_id));
+}
+
+std::map<base::uuid, base::time_point> list_recording_ends(db::transaction& tx, const base::uuid& user_id)
+{
+    std::map<base::uuid, base::time_point> out;
+    for (const auto& r : tx.exec(select_recording_ends, user_id))
+        out.emplace(db::get<base::uuid>(r, "show_id"), db::get<base::time_point>(r, "until"));
+    return out;
 }
 
 std::optional<show> find_visible_show(
@@ -103,11 +108,6 @@ admission load_admission(db::transaction& tx, const base::uuid& show_id, const b
     const auto row = rows.at(0);
     return {count_held_tickets(tx, show_id, user_id), db::get<bool>(row, "is_admitted"),
         db::get_optional<int>(row, "recording_days"), db::get<bool>(row, "only_watches")};
-}
-
-std::optional<show_seller> find_show_seller(db::transaction& tx, const base::uuid& show_id)
-{
-    return db::read_first<show_seller>(tx.exec(select_show_seller, show_id));
 }
 
 std::optional<std::string> find_poster(

@@ -6,6 +6,7 @@
 #include <boost/describe/class.hpp>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,9 @@ namespace coursegate::box_office {
 // Published shows that are not over, the next one first, and then those that the person can still watch; at most 100.
 // A nil `user_id` is an anonymous visitor.
 std::vector<show> list_visible_shows(db::transaction& tx, const base::uuid& user_id);
+
+// Until when the person can watch each recording, by show.
+std::map<base::uuid, base::time_point> list_recording_ends(db::transaction& tx, const base::uuid& user_id);
 
 // nullopt: there is no such show, or it is hidden from the visitor.
 std::optional<show> find_visible_show(
@@ -57,17 +61,6 @@ struct admission
     bool is_stream_only = false; // the visitor is a viewer, and has no reason to expect a seat
 };
 admission load_admission(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
-
-struct show_seller
-{
-    base::uuid seller_id{};
-    std::string seller;
-    std::string contact;
-    bool has_terms = false;
-};
-BOOST_DESCRIBE_STRUCT(show_seller, (), (seller_id, seller, contact, has_terms))
-
-std::optional<show_seller> find_show_seller(db::transaction& tx, const base::uuid& show_id);
 
 // The JPEG. No permission check: knowing both ids implies having seen the show.
 std::optional<std::string> find_poster(

@@ -41,6 +41,14 @@ base::money offer_price(const nlohmann::json& offer, const std::string& currency
     return {offer.at("prices").at(currency).get<std::int64_t>(), base::parse_currency(currency).value()};
 }
 
+nlohmann::json offer_unless_redundant(const nlohmann::json& offer, const std::vector<std::string>& redundant)
+{
+    for (const auto& path : redundant)
+        if (!offer.is_null() && offer.at("path").get<std::string>().starts_with(path))
+            return nullptr;
+    return offer;
+}
+
 // live_offer.js builds the same card from a batch.
 nlohmann::json offer_card_data(const context& ctx, const nlohmann::json& offer, const visitor& who)
 {
@@ -119,7 +127,9 @@ async::task<http::response> viewer_offer_route(const context& ctx, http::request
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        return nlohmann::json{{"offer", offer_json(tx, require_viewable_stream(tx, who, show_id).show_id)}};
+        const auto offer = offer_json(tx, require_viewable_stream(tx, who, show_id).show_id);
+        return nlohmann::json{
+            {"offer", offer_unless_redundant(offer, redundant_product_paths(tx, who.user_id))}};
     };
     co_return http::response::json(200, co_await ctx.db.snapshot(read));
 }
@@ -156,7 +166,11 @@ nlohmann::json offer_json(db::transaction& tx, const base::uuid& show_id)
 void add_offer_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
-    data["money"] = offer_card_data(ctx, load_current_offer(tx, s.show_id), who);
+    // All viewers share the batches, so the page itself must know which later offers to skip.
+    const auto redundant = redundant_product_paths(tx, who.user_id);
+    data["money"] =
+        offer_card_data(ctx, offer_unless_redundant(load_current_offer(tx, s.show_id), redundant), who);
+    data["money"]["redundant"] = redundant;
     data["money"]["pays_in_stars"] = pays_in_stars(who);
     data["money"]["thanks"] = tip_form_data(tx, s, who);
     scripts.push_back(ctx.pages.asset_path("live_offer.js"));

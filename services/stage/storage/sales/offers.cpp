@@ -17,6 +17,9 @@ constexpr int max_stored_offers = 200; // of a show
 constexpr db::statement select_offer_card{
     "stage.select_offer_card", "select coalesce(stage.current_offer($1), 'null')::text as card"};
 
+constexpr db::statement select_redundant_paths{"stage.select_redundant_paths",
+    "select '/shop/' || product_id as path from billing.v_redundant_products where user_id = $1"};
+
 constexpr db::statement select_offerable{"stage.select_offerable", R"(
     select product_id, coalesce(w.title, o.title) as title, coalesce($2 = any (w.whole_courses), false) as is_whole_course,
       o.title is not null as is_shown, w.title is not null as is_on_sale
@@ -42,6 +45,11 @@ constexpr db::statement select_stream_orders{
 nlohmann::json load_current_offer(db::transaction& tx, const base::uuid& show_id)
 {
     return nlohmann::json::parse(db::get<std::string>(tx.exec(select_offer_card, show_id)[0], "card"));
+}
+
+std::vector<std::string> redundant_product_paths(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::column<std::string>(tx.exec(select_redundant_paths, user_id), "path");
 }
 
 std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& s)

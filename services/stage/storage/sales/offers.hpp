@@ -21,6 +21,9 @@ namespace coursegate::stage {
 // billing does not sell the product now.
 nlohmann::json load_current_offer(db::transaction& tx, const base::uuid& show_id);
 
+// The pages of the products that would add nothing for this viewer: "/shop/<id>".
+std::vector<std::string> redundant_product_paths(db::transaction& tx, const base::uuid& user_id);
+
 struct offerable_product
 {
     base::uuid product_id{};

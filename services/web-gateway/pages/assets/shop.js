@@ -79,7 +79,7 @@ function resumeCheckout() {
   const intent = tryStorage(() => JSON.parse(localStorage.getItem('wish')));
   if (intent?.product !== product) return;
   tryStorage(() => localStorage.removeItem('wish'));
-  const button = order.querySelector('button.main');
+  const button = order.querySelector('button[name=way]');
   const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.way) && amountOf(button.value) <= amountOf(intent.way));
   const isComplete = !('needsEmail' in order.dataset) || order.elements.email.value !== '';
   if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.opens === opens && Date.now() - intent.at < intentTtl) order.requestSubmit(button);

@@ -1,0 +1,17 @@
+// What buying a product would add to the access that a person has.
+#pragma once
+
+namespace coursegate::billing {
+
+struct product_gain
+{
+    int videos = 0; // of the product; not counted for a person without any access
+    int new_videos = 0;
+    bool has_new_goods = false;
+    bool adds_nothing = false;
+
+    // Such a buyer must read the page before paying. A few free lessons are no reason to interrupt checkout.
+    bool is_mostly_owned() const { return adds_nothing || new_videos * 2 < videos; }
+};
+
+} // namespace coursegate::billing
