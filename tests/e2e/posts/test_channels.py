@@ -270,7 +270,7 @@ def is_sold(school, channel):
     buyer.send(shop, f"{shop}/order", way="yookassa RUB 30000")
     order = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)[0][0]
     pay(school, order)
-    assert ">Join channel</a>" in buyer.get(f"/purchases/{order}")
+    assert ">Join channel</button>" in buyer.get(f"/purchases/{order}")
     assert world.sql(
         "select why, until::date - now()::date between 27 and 32 from telegram.channel_rights()"
         " where channel_id = %s and user_id = %s",

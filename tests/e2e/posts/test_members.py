@@ -96,9 +96,26 @@ def member(club):
     return person
 
 
+def test_the_invite_is_one_tap_from_the_confirmation_or_three_without_linked_telegram(school, club):
+    """Telegram adds its own buttons: Start, and Request to join."""
+    linked, unlinked, phone = club.person(), add_person(school, locale="en"), tg.new_telegram_user(school)
+    unlinked.order = club.give(unlinked.email)
+    assert "start=link_" not in unlinked.get(f"/purchases/{unlinked.order}")
+    visits = [{"link": school.sign_in_link(one.email), "order": one.order} for one in (linked, unlinked)]
+    invite, deep_link = school.browse("posts_joining.mjs", desk=visits[0], phone=visits[1]).split()
+    assert invite == club.link()
+    phone.send("/start " + deep_link.split("?start=")[1])
+    question = phone.wait_for_message()
+    assert invite not in str(question)
+    phone.press(question, "link_yes_")
+    answer = eventually(60, "the bot invites", lambda: phone.last_with_button(invite))
+    tg.request_to_join(school, phone, phone.buttons(answer)[0][2])
+    club.until("the buyer is admitted", lambda: club.status(phone) == "member")
+
+
 def test_buyer_is_let_in_and_removed_after_a_refund(club):
     buyer, shop = club.person(has_it=False), f"/shop/{club.product}"
-    assert 'href="/channels"' not in buyer.get("/profile") and "You have no private channels" in buyer.get("/channels")
+    assert 'href="/channels' not in buyer.get("/library") and "You have no private channels" in buyer.get("/channels")
     club.ask(buyer.phone)
     waits = buyer.phone.wait_for_message("Your request to join “Club” is pending", "does not have access", limit=120)
     assert buyer.phone.buttons(waits)[0][2].endswith(shop) and club.status(buyer.phone) == "left"
@@ -108,13 +125,17 @@ def test_buyer_is_let_in_and_removed_after_a_refund(club):
     club.until("the purchase answers the request", lambda: club.status(buyer.phone) == "member")
     club.until(
         "the page says so",
-        lambda: "You are a member." in buyer.get("/channels") and 'href="/channels"' in buyer.get("/profile"),
+        lambda: "You are a member." in buyer.get("/channels") and 'href="/channels' in buyer.get("/library"),
     )
-    buyer.phone.send("/menu")
+    buyer.phone.send("/library")
     eventually(
         120,
         "the bot's menu leads there",
-        lambda: any(text == "My channels" for m in buyer.phone.messages() for text, _, _ in buyer.phone.buttons(m)),
+        lambda: any(
+            text == "Channels" and "/channels" in url
+            for m in buyer.phone.messages()
+            for text, _, url in buyer.phone.buttons(m)
+        ),
     )
 
     for method in ("banChatMember", "unbanChatMember", "approveChatJoinRequest"):
@@ -126,7 +147,9 @@ def test_buyer_is_let_in_and_removed_after_a_refund(club):
     club.give(buyer.email)
     club.until("the next order's message has the button", lambda: buyer.phone.last_with_button(club.link()))
     assert f'href="{club.link()}"' in buyer.get("/channels")
+    club.until("the home page asks to join", lambda: "Join channel: Club" in buyer.get("/dashboard"))
     club.join(buyer)
+    club.until("the home page stops asking", lambda: "Join channel: Club" not in buyer.get("/dashboard"))
     assert [fault["hits"] for fault in club.world.control("DELETE", "/faults")["removed"]] == [1, 1, 1]
 
 
@@ -311,6 +334,10 @@ def test_membership_follows_access_to_the_course(school):
         )
 
     sync_until("the students are enrolled", "true", *people)
+    note, shop = "This channel is included in your course.", f"/shop/{club.product}"
+    reader = world.visitor(leaves.email)
+    club.until("the purchase box warns a student", lambda: note in reader.get(shop))
+    assert note not in add_person(school, locale="en").get(shop)
     club.join(*people)
     world.control("PUT", f"/students/{leaves.user}", {"enrolled": False})
     sync_until("the student has left on Stepik", "left_at is not null", leaves)

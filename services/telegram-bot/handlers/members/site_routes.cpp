@@ -38,10 +38,20 @@ async::task<nlohmann::json> read_own_channels(const site_context& ctx, const sit
     co_return co_await ctx.bot_ctx.db.transact(read);
 }
 
+// With ?item=: the fragment for the confirmation page, or 204 if the person does not have that channel.
 async::task<http::response> own_channels_page(
-    const site_context& ctx, http::request&, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& who)
 {
     auto data = co_await read_own_channels(ctx, who, true);
+    if (const auto item = request.query.get("item")) {
+        for (auto& channel : data["channels"])
+            if (channel["channel_id"] == *item) {
+                channel["has_telegram"] = data["has_telegram"];
+                co_return site::to_response(
+                    ctx.pages.render_content("order_channel", channel, reader_of(who)));
+            }
+        co_return http::response::text(204, "");
+    }
     data["is_one"] = data["channels"].size() == 1;
     data["none"] = data["channels"].empty();
     co_return site::to_response(ctx.pages.render_content("own_channels", data, reader_of(who)));

@@ -2,6 +2,7 @@
 
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/play_button.hpp"
+#include "handlers/notifications/channel_membership.hpp"
 #include "storage/notifications.hpp"
 #include "storage/outgoing_messages.hpp"
 #include "storage/sign_in_alerts.hpp"
@@ -35,7 +36,8 @@ void greet_linked_user(db::transaction& tx, const bot_context& ctx, const base::
     m.content.html = account_linked_text(tr, link->first_name);
     if (auto play = first_play_button(tx, ctx, tr, user_id))
         m.content.rows.push_back({std::move(*play)});
-    m.content.rows.push_back({callback_button(tr.text(texts::say("My courses")), "courses")});
+    m.content.rows.push_back({callback_button(tr.text(texts::say("Home")), "courses")});
+    add_join_buttons(tx, tr, user_id, std::nullopt, m.content);
     telegram_bot::enqueue_messages(tx, {m});
 }
 

@@ -5,6 +5,7 @@
 #include "handlers/conversation/input_prompts.hpp"
 #include "handlers/conversation/play_button.hpp"
 #include "handlers/notifications/account_linked.hpp"
+#include "handlers/notifications/channel_membership.hpp"
 #include "handlers/students/screens.hpp"
 
 #include "coursegate/input/email.hpp"
@@ -30,7 +31,7 @@ button other_methods_button(const update_context& t)
 
 std::vector<button> my_courses_row(const update_context& t)
 {
-    return {callback_button(t.tr.text(say("My courses")), "courses")};
+    return {callback_button(t.tr.text(say("Home")), "courses")};
 }
 
 // Adds a link to the page that unlinks accounts; without a site only staff can unlink.
@@ -185,22 +186,26 @@ response link_result_reply(
     return reply_and_clear_prompt(t, std::move(m));
 }
 
-// The result of a proof, with ▶ if the account that was just linked has a video.
+// The result of a proof, with buttons for the video and the channels of the linked account.
 async::task<response> link_with_proof(
     bot_context& ctx, const update_context& t, proof_kind by, std::string value)
 {
     const auto done = co_await link_account(ctx.gateway, t.update.from, by, value, t.idempotency_key());
     auto out = link_result_reply(ctx, t, done, by);
-    if (done.status != link_status::linked || !ctx.has_mini_app)
+    if (done.status != link_status::linked && done.status != link_status::already_linked)
         co_return out;
-    const auto query = [&](db::transaction& tx) {
+    const auto with_buttons = [&](db::transaction& tx) {
+        auto m = out.replies.front().content;
         const auto who = find_student_by_telegram(tx, t.update.from.id);
-        return who ? first_play_button(tx, ctx, t.tr, who->user_id) : std::nullopt;
+        if (!who)
+            return m;
+        if (done.status == link_status::linked && ctx.has_mini_app)
+            if (const auto play = first_play_button(tx, ctx, t.tr, who->user_id))
+                m.rows.insert(m.rows.begin(), std::vector<button>{*play});
+        add_join_buttons(tx, t.tr, who->user_id, std::nullopt, m);
+        return m;
     };
-    const auto play = co_await ctx.db.snapshot(query);
-    auto& rows = out.replies.front().content.rows;
-    if (play)
-        rows.insert(rows.begin(), std::vector<button>{*play});
+    out.replies.front().content = co_await ctx.db.snapshot(with_buttons);
     co_return out;
 }
 

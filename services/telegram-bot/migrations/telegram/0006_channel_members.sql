@@ -15,7 +15,7 @@ create table channel_doors (
     sweep_due_at timestamptz not null default now()
 ) with (fillfactor = 50);
 
--- channel_rights() as of the last sweep, with each person's longest access. The menu reads this table with every page.
+-- channel_rights() as of the last sweep, with each person's longest access. The home page reads this table.
 create table channel_holders (
     channel_id uuid not null references channels on delete cascade,
     user_id uuid not null,
@@ -86,8 +86,6 @@ create table member_pauses (
     bot text primary key,
     until timestamptz not null
 );
-
-create view v_channel_holders as select user_id from channel_holders;
 
 -- The product that sells the channel; one with nothing else comes first. Null: the channel is not on sale.
 create function product_of_channel(channel uuid) returns uuid language sql stable as $$
@@ -442,6 +440,10 @@ create function end_channel_call(channel uuid, method text, result jsonb, refusa
 $$;
 
 create view v_goods_standings as
+    select user_id, channel_id as item_id, false as is_had,
+        'This channel is included in your course. You can join it from your library without paying.' as note
+    from channel_holders where why = 'course'
+    union all
     select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_had,
         'An administrator has banned you from this channel. You cannot join until the school lifts the ban.' as note
     from channel_members where status = 'banned';

@@ -402,6 +402,9 @@ async::task<http::response> unlinked_telegram_response(gateway& g, const http::r
 // person presses again.
 async::task<http::response> create_bot_link_form(gateway& g, http::request& request, const visitor& who)
 {
+    const bool opens_at_once = request.query.get("open").has_value();
+    if (!has_bot(g) && opens_at_once) // that page has the other ways to link Telegram
+        co_return http::response::redirect(identities_path);
     if (!has_bot(g))
         co_return g.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
@@ -419,6 +422,7 @@ async::task<http::response> create_bot_link_form(gateway& g, http::request& requ
     nlohmann::json data;
     data["link"] = bot_deep_link(g, token);
     data["bot"] = g.urls.telegram_bot;
+    data["opens_at_once"] = opens_at_once;
     co_return g.pages.render("telegram_link", data, reader_of(who));
 }
 

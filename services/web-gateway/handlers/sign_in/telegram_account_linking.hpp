@@ -30,7 +30,7 @@ async::task<http::response> unlinked_telegram_response(gateway& g, const http::r
 
 // ---- Pages ----
 
-// POST /profile/identities/telegram/bot: a link to open in Telegram
+// POST /profile/identities/telegram/bot: a link to open in Telegram; with ?open=1 the page follows it at once
 async::task<http::response> create_bot_link_form(gateway& g, http::request& request, const visitor& who);
 // GET, POST /profile/identities/telegram/confirm: the target of the bot's link
 async::task<http::response> confirm_telegram_page(gateway& g, http::request& request, const visitor& who);
