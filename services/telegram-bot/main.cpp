@@ -27,7 +27,7 @@ try {
     api_clients clients{ex, cfg};
     courses::snapshot_loader view_batch{ex, daemon.database(), 100, 1};
     bot_context ctx{daemon.database(), clients.gateway, catalogue, cfg.site, cfg.bots, cfg.has_mini_app,
-        mini_app_paths(), &view_batch, mini_app_menu_items()};
+        mini_app_paths(), &view_batch};
     ctx.keys = &daemon.keys();
     ctx.has_mail = cfg.mail.has_value();
 

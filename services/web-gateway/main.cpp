@@ -44,7 +44,7 @@ try {
     const auto& keys = daemon.keys();
     auto& db = daemon.database();
     const auto behind = configured_upstreams(slices::enabled_slices(), cfg.daemon_urls, cfg.daemons);
-    const pages site{served_files(), student_menu_items(behind)};
+    const pages site{served_files()};
 
     db::listener listener{daemon.executor(), common.database};
     feed_reader feed{daemon.executor(), db};

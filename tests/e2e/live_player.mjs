@@ -20,7 +20,7 @@ async function checkWaitingScreen(page, checkPage) {
 }
 
 async function inApp(page) {
-  await page.locator('a[href="/live"]').click();
+  await page.locator('main a[href^="/live/"]').first().click();
   await waitForPlayback(page);
   assert.ok(await video(page).evaluate((v) => v.muted));
   await page.getByRole('button', { name: 'Включить звук' }).click();
@@ -33,7 +33,7 @@ async function inApp(page) {
     return v.isConnected && v.src === src;
   }), 'a refresh leaves the player alone');
   assert.equal(await video(page).evaluate((v) => window.miniApp.show('/dashboard').then(() => v.src)), '', 'leaving the view stops the player');
-  await page.locator('a[href="/live"]').click();
+  await page.locator('main a[href^="/live/"]').first().click();
   await waitForPlayback(page);
 }
 

@@ -7,7 +7,8 @@ const params = JSON.parse(given);
 
 await inBrowser('places', async ({ signedIn, inMiniApp, checkPage }) => {
   const student = await signedIn('desk', params.student);
-  const entry = student.locator('nav a[href="/place"]');
+  await student.goto(`${site}/library`);
+  const entry = student.locator('main a[href="/place"]');
   assert.equal(await entry.count(), 0);
 
   const author = await signedIn('phone', params.author);
@@ -24,7 +25,8 @@ await inBrowser('places', async ({ signedIn, inMiniApp, checkPage }) => {
   await checkPage(student, 'own');
 
   const app = await inMiniApp(params.bot, params.telegram);
-  await app.locator('.foot a[href="/place"]').click();
+  await app.locator('.bar a[href="/library"]').click();
+  await app.locator('main a[href="/place"]').last().click();
   await app.getByRole('row', { name: 'это вы' }).waitFor();
   await checkPage(app, 'app');
   await app.getByRole('button', { name: 'Выйти из рейтинга' }).click();

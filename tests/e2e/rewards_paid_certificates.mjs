@@ -103,14 +103,15 @@ async function buyCertificate(student, author, checkPage) {
   await checkPage(student, 'paid');
   await link(student, 'Сертификат: Python').click();
   await reloadUntil(student, button(student, 'Скачать PDF'));
-  assert.equal(await student.locator('nav a[href="/work"]').count(), 0);
+  assert.doesNotMatch(await student.evaluate(async () => (await fetch('/library')).text()), /href="\/work/);
   await refund(author, order, 'сертификат будет отозван', checkPage);
   await reloadUntil(student, student.locator('.verdict.bad'));
   await checkPage(student, 'withdrawn');
 }
 
 async function buyWithStars(app, student, checkPage) {
-  await app.locator('.foot a[href="/certificates"]').click();
+  await app.locator('.bar a[href="/library"]').click();
+  await app.locator('main a[href="/certificates"]').last().click();
   await app.locator('main a[href^="/shop/"]').click();
   await button(app, /300/).waitFor();
   await checkPage(app, 'stars');

@@ -48,7 +48,7 @@ async function phone(page, screen) {
   await page.screenshot({ path: `${images}/sandbox-${screen}-phone.png`, scale: 'css' });
 
   await log.getByRole('button', { name: 'Courses' }).click();
-  await page.frameLocator('#app-frame').getByRole('heading', { name: /^(My courses|Мои курсы)$/ }).waitFor();
+  await page.frameLocator('#app-frame').getByRole('heading', { name: /^(Home|Главная)$/ }).waitFor();
   await page.screenshot({ path: `${images}/sandbox-${screen}-phone-app.png`, scale: 'css' });
   await page.getByRole('button', { name: 'Close' }).click();
   await page.getByRole('button', { name: 'Block', exact: true }).click();

@@ -15,7 +15,8 @@ async function codeOnScreen(page) {
 }
 
 async function onSite(page, checkPage) {
-  await page.getByRole('link', { name: 'Билеты', exact: true }).click();
+  await page.locator('.bar a[href="/library"]').click();
+  await page.getByRole('link', { name: 'Мои билеты', exact: true }).click();
   await page.getByText('откроется даже без сети').waitFor();
   assert.deepEqual(await page.locator('.ticket-card h2:visible').allTextContents(), ['Вечер вопросов', 'Живой урок', 'Ночь, когда переводят часы']);
   assert.equal(await codeOnScreen(page), codes[0]);
@@ -78,13 +79,14 @@ await inBrowser('wallet', async ({ signedIn, inMiniApp, checkPage }) => {
   const desk = await signedIn('desk', links[1]);
   await desk.goto(`${site}/tickets`);
   await desk.getByText('Все мои события в календаре').click();
-  await desk.getByRole('button', { name: 'Получить адрес' }).click();
+  await desk.getByRole('button', { name: 'Получить ссылку' }).click();
   assert.match(await desk.getByRole('link', { name: 'Открыть в приложении' }).getAttribute('href'), /^webcal:\/\/.*\/events\.ics$/);
   await checkPage(desk, 'calendar');
   await offlineCopyEndsWithSession(desk);
 
   const app = await inMiniApp(bot, telegram);
-  await app.getByRole('link', { name: 'Билеты', exact: true }).click();
+  await app.locator('.bar a[href="/library"]').click();
+  await app.getByRole('link', { name: 'Мои билеты', exact: true }).click();
   await app.locator('.ticket-qr:visible').waitFor();
   await checkPage(app, 'app');
   assert.equal(await codeOnScreen(app), codes[0]);

@@ -34,7 +34,7 @@ async function signIn(page, student, checkPage) {
   await page.getByRole('heading', { name: 'How will you sign in from now on?' }).waitFor();
   await checkPage('way-in');
   await page.getByRole('link', { name: 'Not now' }).click();
-  await page.getByRole('heading', { name: 'My courses' }).waitFor();
+  await page.getByRole('heading', { name: 'Home', exact: true }).waitFor();
 }
 
 // The language that this browser is shown, by its choice and back.
@@ -169,7 +169,7 @@ async function checkBackgroundTab(page, { course, user, later }) {
 }
 
 async function profile(page, checkPage) {
-  await page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name: 'Anna' }).click();
+  await page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name: 'Profile' }).click();
   await page.getByLabel('Time zone').selectOption('Europe/Kyiv');
   await page.getByRole('button', { name: 'Save' }).first().click();
   await page.getByText('Saved.').waitFor();

@@ -46,8 +46,8 @@ await onEachScreen(site, async (page, screen) => {
   await seen.locator('.title').click();
   await page.getByText('The student watches the video here.').waitFor();
   await checkPage('lesson-as-student');
-  await page.getByRole('button', { name: 'My courses' }).click();
-  await page.getByRole('heading', { name: 'My courses' }).waitFor();
+  await page.getByRole('button', { name: 'Home', exact: true }).click();
+  await page.getByRole('heading', { name: 'Home', exact: true }).waitFor();
 
   // one of two messages that were dead-lettered, each for its reason
   await page.goto(`${site}/admin/trouble`);

@@ -5,6 +5,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"
 #include "coursegate/site/school_branding.hpp"
+#include "coursegate/site/student_tabs.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/slices/page_roles.hpp"
 
@@ -122,24 +123,20 @@ void add_school_branding(nlohmann::json& out)
         s.terms.size() > 1 ? slices::find_page_by_role(slices::page_role::shop).path : std::string();
 }
 
-// `common` holds all navigation entries.
-void hide_empty_menu_items(nlohmann::json& out, const nlohmann::json& common, const reader& who)
+nlohmann::json main_tabs_json(
+    const std::vector<student_tab>& tabs, const catalogue& translations, const reader& who)
 {
-    const auto empty = current_school().hidden_menu_paths;
-    const auto is_shown = [&](const nlohmann::json& p) {
-        const auto& path = p["path"].get_ref<const std::string&>();
-        return p["is_for_some"].get<bool>() ? std::ranges::count(who.own_pages, path) > 0
-                                            : std::ranges::count(empty, path) == 0;
-    };
-    for (const auto* list : {"places", "open_places", "app_places"}) {
-        const auto all = common.find(list);
-        if (all == common.end() || std::all_of(all->begin(), all->end(), is_shown))
-            continue;
-        auto& left = out[list] = nlohmann::json::array();
-        for (const auto& p : *all)
-            if (is_shown(p))
-                left.push_back(p);
+    nlohmann::json out;
+    for (const auto& tab : tabs) {
+        auto& one = out.emplace_back();
+        one["path"] = tab.path;
+        one["icon"] = tab.icon;
+        one["label"] = translations.text(who.language, tab.title);
+        one["current"] = who.path == tab.path                          ? "page"
+                         : tab.sections.contains(section_of(who.path)) ? "true"
+                                                                       : "";
     }
+    return out;
 }
 
 // The data that every page may show about its reader and the school.
@@ -183,6 +180,7 @@ struct pages::templates
 {
     std::map<std::string, std::unique_ptr<page_template>, std::less<>> all; // "ru/home.html"
     std::map<std::string, nlohmann::json, std::less<>> shared;              // "ru"
+    std::vector<student_tab> tabs = student_tabs();
 
     static std::string_view supported_language(std::string_view language)
     {
@@ -201,8 +199,7 @@ struct pages::templates
     }
 };
 
-pages::pages(const files& all, const std::vector<menu_item>& menu_items)
-    : templates_(std::make_unique<templates>())
+pages::pages(const files& all) : templates_(std::make_unique<templates>())
 {
     for (const auto& [name, content] : all)
         if (name.ends_with(page_ending))
@@ -215,12 +212,12 @@ pages::pages(const files& all, const std::vector<menu_item>& menu_items)
             asset_content_.emplace(hashed, content);
         }
     for (const auto language : languages)
-        templates_->shared.emplace(language, common_data(language, menu_items));
+        templates_->shared.emplace(language, common_data(language));
 }
 
 pages::~pages() = default;
 
-nlohmann::json pages::common_data(std::string_view language, const std::vector<menu_item>& menu_items) const
+nlohmann::json pages::common_data(std::string_view language) const
 {
     nlohmann::json out;
     out["lang"] = language;
@@ -239,15 +236,7 @@ nlohmann::json pages::common_data(std::string_view language, const std::vector<m
         one["chosen"] = code == language;
         out["languages"].push_back(std::move(one));
     }
-    for (const auto& p : menu_items) {
-        const nlohmann::json one{{"path", p.path}, {"name", text(language, p.title)}, {"icon", p.icon},
-            {"is_for_some", p.is_for_some}};
-        out["places"].push_back(one);
-        if (p.is_open)
-            out["open_places"].push_back(one);
-        if (p.is_in_app)
-            out["app_places"].push_back(one);
-    }
+    out["catalog_path"] = slices::find_page_by_role(slices::page_role::shop).path;
     return out;
 }
 
@@ -307,7 +296,8 @@ http::response pages::fill_layout(
         frame["wide"] = true;
     for (const auto& path : inside.scripts)
         frame["part_scripts"].push_back({{"script_path", path}});
-    hide_empty_menu_items(frame, templates_->shared_data_for(who.language), who);
+    if (who.name)
+        frame["main_tabs"] = main_tabs_json(templates_->tabs, texts_, who);
     const mustache::scopes scopes{&templates_->shared_data_for(who.language), data, &frame};
     auto out =
         http::response::html(status, templates_->find_template(who.language, "layout.html").render(scopes));
@@ -337,7 +327,6 @@ std::string pages::fill_part(std::string_view part, mustache::value data, const 
     nlohmann::json frame;
     frame["csrf"] = who.csrf;
     add_school_branding(frame);
-    hide_empty_menu_items(frame, templates_->shared_data_for(who.language), who);
     return templates_->find_template(who.language, std::string(part) + std::string(part_ending))
         .render({&templates_->shared_data_for(who.language), data, &frame});
 }

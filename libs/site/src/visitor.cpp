@@ -14,7 +14,7 @@ reader reader_of(const visitor& who)
     if (!who.user_id.is_nil())
         out.name = name_or_email(who.first_name, who.email);
     out.csrf = who.csrf;
-    out.own_pages = who.own_pages;
+    out.path = who.path;
     out.is_staff = rights_of(who, right::member).is_staff();
     return out;
 }

@@ -32,12 +32,8 @@ std::string empty_select_sql(const extension_point& point)
 std::string extension_select_sql(const extension_point& point, const extension& part)
 {
     auto out = fmt::format("select '{}'::text as slice", part.service);
-    for (const auto& c : point.columns) {
-        const auto constant = part.constants.find(c.name);
-        const auto value =
-            constant == part.constants.end() ? '"' + c.name + '"' : "'" + constant->second + "'";
-        out += fmt::format(R"(, {}::{} as "{}")", value, c.type, c.name);
-    }
+    for (const auto& c : point.columns)
+        out += fmt::format(R"(, "{0}"::{1} as "{0}")", c.name, c.type);
     return out + " from " + part.view;
 }
 
@@ -53,8 +49,7 @@ void require_columns(db::transaction& tx, const extension_point& point, const ex
 {
     std::vector<std::string> names;
     for (const auto& c : point.columns)
-        if (!part.constants.contains(c.name))
-            names.push_back(c.name);
+        names.push_back(c.name);
     const auto missing =
         db::get<std::vector<std::string>>(tx.exec(find_missing, part.view, names)[0], "missing");
     if (!missing.empty())

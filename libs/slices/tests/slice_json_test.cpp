@@ -144,8 +144,6 @@ TEST_CASE("a wrong slice.json is rejected with the name of the file and the memb
             "navigation[0].only_with is allowed only on entries whose place is 'menu' or 'health'"},
         {"/today_lines/0/says", {"Sales"}, "today_lines[0].says must be a singular and a plural form"},
         {"/today_lines/0/for", "students", "today_lines[0].for must be 'staff' or 'authors'"},
-        {"/navigation/0/only_for", "buyers",
-            "navigation[0].only_for 'buyers' must have the same format as 'learning.v_structure'"},
         {"/navigation/0/icon", "shop.svg",
             "navigation[0].icon 'shop.svg' must have the same format as 'M4 5h16v14H4z'"},
         {"/fault_kinds/0/for", json::array(), "fault_kinds[0].for must list at least one role"},

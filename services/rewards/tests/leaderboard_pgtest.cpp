@@ -130,7 +130,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
 
     CHECK(s.ranks_of(s.clara).empty());
     CHECK(s.ranks_of(all[12]).empty());
-    CHECK(s.query_number("select count(*) from rewards.v_competitors") == 13);
+    CHECK(s.query_number("select count(*) from accounts.v_library_items where kind = 'leaderboard'") == 13);
     CHECK_THAT(s.gateway.get(s.clara, "/admin/rewards/places").text,
         Catch::Contains("13 students ranked this month"));
     const auto around = s.ranks_of(me)[0]["around"];

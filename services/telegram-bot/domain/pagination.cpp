@@ -6,8 +6,8 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // Telegram rejects more than 100 buttons below a message, and more than about 10 kB of them as JSON (it names no
-// limit: others saw 9.1 kB taken and 10.6 kB rejected). A menu has ten buttons beside its list.
-constexpr std::size_t max_buttons = 90;
+// limit: others saw 9.1 kB taken and 10.6 kB rejected). A menu has fifteen buttons beside its list.
+constexpr std::size_t max_buttons = 85;
 constexpr std::size_t max_bytes = 8000;
 constexpr std::size_t button_json_overhead = 35; // of JSON around a button's text and data
 

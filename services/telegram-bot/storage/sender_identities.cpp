@@ -13,7 +13,6 @@ constexpr db::statement select_people{"telegram.people", R"(
       is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
       coalesce(p.language, '') as language, c.chat_id is null or c.gone_at is not null as is_away,
       s.user_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*,
-      array(select path from accounts.v_student_pages own where own.user_id = s.user_id) as own_pages,
       d.telegram_id as asked, d.step, d.data
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[])
     with ordinality as i (bot, chat_id, telegram_id, first_name, last_name, username, language_code, place)
@@ -124,9 +123,6 @@ std::optional<student> student_from_row(const pqxx::row& r, std::int64_t telegra
     if (const auto courses = db::get_optional<std::vector<std::int64_t>>(r, "authors_of"))
         out.authors_of.insert(courses->begin(), courses->end());
     out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(r, "teams"));
-    const auto slices = db::get<std::vector<std::string>>(r, "entitled_by");
-    out.entitled_by.insert(slices.begin(), slices.end());
-    out.own_pages = db::get<std::vector<std::string>>(r, "own_pages");
     out.is_locked = db::get<bool>(r, "is_locked");
     return out;
 }

@@ -10,15 +10,13 @@ namespace {
 
 // The dispatcher asks it with each update: one statement for account, language and permissions.
 constexpr db::statement select_by_telegram{"students.by_telegram", R"(
-    select s.user_id, s.telegram_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*,
-      array(select path from accounts.v_student_pages own where own.user_id = s.user_id) as own_pages
+    select s.user_id, s.telegram_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r
     where s.telegram_id = $1 and not telegram.is_blank(s.user_id))"};
 
 constexpr db::statement select_by_id{"students.by_id", R"(
     select s.user_id, coalesce(s.telegram_id, 0) as telegram_id, s.stepik_user_id is not null as has_stepik,
-      s.locale, s.time_zone, r.*,
-      array(select path from accounts.v_student_pages own where own.user_id = s.user_id) as own_pages
+      s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r where s.user_id = $1)"};
 
 constexpr db::statement select_finisher{"students.finisher", R"(
@@ -43,9 +41,6 @@ std::optional<student> read_student_row(const pqxx::result& rows)
     if (const auto courses = db::get_optional<std::vector<std::int64_t>>(r, "authors_of"))
         out.authors_of.insert(courses->begin(), courses->end());
     out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(r, "teams"));
-    const auto slices = db::get<std::vector<std::string>>(r, "entitled_by");
-    out.entitled_by.insert(slices.begin(), slices.end());
-    out.own_pages = db::get<std::vector<std::string>>(r, "own_pages");
     return out;
 }
 

@@ -23,9 +23,7 @@ struct student
     std::set<std::string> roles;       // author, support, ops, admin; most have none
     std::set<std::int64_t> authors_of; // courses
     site::team_rights teams{};
-    std::set<std::string> entitled_by;    // slices where they bought something, or were given or won it
-    bool is_locked = false;               // the staff commands wait until the person enables them on the site
-    std::vector<std::string> own_pages{}; // paths of the navigation entries with `only_for` that they see
+    bool is_locked = false; // the staff commands wait until the person enables them on the site
 
     bool is_staff() const { return !roles.empty() || !teams.empty(); }
 };

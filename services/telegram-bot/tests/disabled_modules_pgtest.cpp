@@ -1,7 +1,6 @@
 // The bot without modules, and with fewer modules than its database has.
 #include "student_fixture.hpp"
 
-#include "handlers/conversation/mini_app_pages.hpp"
 #include "handlers/notifications/channel_membership.hpp"
 #include "storage/membership_queue.hpp"
 
@@ -39,7 +38,8 @@ TEST_CASE("without modules the bot has no shop, and old buttons lead to help", "
 {
     const slices::scoped_modules core_only({});
     student_fixture s;
-    CHECK_THAT(render_as_text(s.run_command(show_help)), Contains("/courses") && !Contains("/paysupport"));
+    CHECK_THAT(render_as_text(s.run_command(show_help)),
+        Contains("/library") && !Contains("Catalog") && !Contains("Tickets") && !Contains("/paysupport"));
     auto t = s.make_update(anna);
     t.update.kind = update_kind::message;
     t.update.text = "/paysupport";
@@ -51,10 +51,6 @@ TEST_CASE("without modules the bot has no shop, and old buttons lead to help", "
         Contains("C++ from the start"));
     CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user), "lesson_502")),
         Contains("Loops"));
-
-    const auto menu = mini_app_menu_items();
-    REQUIRE(menu.size() == 1);
-    CHECK(menu.front().path == "/channels");
 }
 
 TEST_CASE("without modules a channel admits students, and offers help to unlinked users", "[modules]")

@@ -39,7 +39,7 @@ TEST_CASE("a progress refresh shows its result in the same message", "[telegram]
     s.responses.push_back(accepted_response(id));
     auto t = s.make_update(anna);
     const auto a = s.run_command(refresh_progress, t);
-    CHECK(render_as_text(a) == "⏳ Refreshing your progress. About 2 seconds left.\n[← My courses](courses)");
+    CHECK(render_as_text(a) == "⏳ Refreshing your progress. About 2 seconds left.\n[← Home](courses)");
     CHECK(s.calls.back().body == R"({"course":5})");
     s.commit_response(t, a);
     CHECK(s.query_value("select count(*) from telegram.messages") == "1");

@@ -166,15 +166,12 @@ TEST_CASE("every page has the school's name, logo and color, with readable contr
     CHECK_FALSE(c.b.get("/dashboard").contains("/school/"));
 }
 
-TEST_CASE("the navigation links to purchases once something is on sale")
+TEST_CASE("the shop is recommended once something is on sale")
 {
     classroom c;
-    const site::pages with_shop{site::built_in_files(), {{"/purchases", "Purchases", false, true}}};
     const auto shows = [&] {
         c.g.run([&]() -> async::task<void> { co_await refresh_branding(c.g.wiring()); });
-        site::reader anna;
-        anna.name = "Anna";
-        return with_shop.wrap_in_layout({}, {}, anna).body.find("/purchases") != std::string::npos;
+        return site::current_school().sells_anything;
     };
     CHECK_FALSE(shows());
     c.g.sql("insert into fixture.v_reserved_courses values ('billing', 5, now(), '/shop?course=5')");

@@ -8,13 +8,15 @@ import {text} from './texts.mjs';
 const person = {name: 'person', text: 'SELECT id, stepik_user_id, locale FROM accounts.users WHERE telegram_id = $1'};
 const escaped = text => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 const press = (label, data) => ({text: label, callback_data: data});
-const [myVideos, allModules, checkMe, comesNext, finished, notWatched] =
-  ['My videos', 'All modules', 'Refresh progress', 'Next:', 'Course completed!', 'You have not watched this video yet'].map(key => text(key)());
+const [allModules, checkMe, comesNext, finished, notWatched] =
+  ['All modules', 'Refresh progress', 'Next:', 'Course completed!', 'You have not watched this video yet'].map(key => text(key)());
 const atStep = text('step {step} on Stepik');
+const tab = (title, mark = '') => press(mark + text(title)(), title.toLowerCase());
+const tabs = [[tab('Home', '• '), tab('Library')], [tab('Help'), tab('Profile')]]; // without APP_URL there is no Catalog
 
 function menu({courses: [course], next}) {
   const id = course.course_id;
-  const rows = [[press(`🎬 ${myVideos}`, 'my'), press(`📂 ${allModules}`, `back_${id}_1`)], [press(`🔄 ${checkMe}`, `check_${id}`)]];
+  const rows = [[press(`📂 ${allModules}`, `back_${id}_1`)], [press(`🔄 ${checkMe}`, `check_${id}`)], ...tabs];
   let html = `📚 <b>${escaped(course.title)}</b>\n${course.progress}`;
   if (course.passed === course.passable) {
     const first = course.modules.flatMap(m => m.lessons).find(l => l.state === 'open'); // the benchmark's students watch nothing

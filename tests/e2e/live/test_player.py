@@ -122,12 +122,12 @@ def test_viewers_watch_from_the_countdown_to_the_recording(school):
     annas_phone, app, phone = (add_telegram(school, person) for person in (anna, boris, gleb))
     ticket = [buy(school, person, show) for person in people][1][0]
     world.sql("update accounts.users set time_zone = 'Europe/Moscow' where id = %s", anna.id)
-    eventually(120, "the menu has the stream", lambda: 'href="/live"' in gleb.get("/profile"))
+    eventually(120, "Home has the stream", lambda: TITLE in gleb.get("/dashboard"))
     phone.send("/start")
     eventually(
         120,
         "the bot's menu has the stream",
-        lambda: any(text == "Эфир" for m in phone.messages() for text, *_ in phone.buttons(m)),
+        lambda: any("/app/live/" in url for m in phone.messages() for *_, url in phone.buttons(m)),
     )
     StreamController(school, show, size="320x180").browse(
         "live_player.mjs",
@@ -142,4 +142,8 @@ def test_viewers_watch_from_the_countdown_to_the_recording(school):
         1,
         0,
     ], "Anna had the page open"
-    eventually(120, "the menu has no stream", lambda: 'href="/live"' not in anna.get("/profile"))
+    eventually(
+        120,
+        "Home has no stream",
+        lambda: not world.sql("select from accounts.v_home_items where user_id = %s and kind = 'live'", anna.id),
+    )

@@ -54,10 +54,6 @@ begin
         else clock >= quiet_from or clock < quiet_to end;
 end $$;
 
--- Who has "Tickets" in the menu.
-create view v_ticket_holders as
-    select holder_id as user_id from tickets union all select buyer_id from tickets;
-
 create view wallet_personal_data as
     select user_id, jsonb_build_object('calendar_link_made_at', created_at) as data, null::bigint[] as courses
     from calendar_links;

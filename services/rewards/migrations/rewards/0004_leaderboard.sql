@@ -28,9 +28,6 @@ create table hidden (
     primary key (user_id, course_id)
 );
 
--- Who sees “Leaderboard” in the navigation.
-create view v_competitors as select user_id from standings where user_id is not null;
-
 create view places_personal_data as
     select user_id, jsonb_build_object('hidden_from_places_in_course', course_id) as data, null::bigint[] as courses
     from hidden

@@ -46,7 +46,7 @@ create table token_counts (
     primary key (user_id, show_id)
 );
 
--- Each page and each update of the bot reads the menu, and the show's access rights are too expensive for that. So
+-- Who sees a stream in /live and is notified of its start. The show's access rights are expensive to read. So
 -- this table holds a copy, some seconds old. It grants no access: authorization reads box-office's view.
 create table live_guests (
     user_id uuid not null,
@@ -292,8 +292,6 @@ create view gate_personal_data as
     union all select user_id, jsonb_build_object('kind', 'viewing', 'show_id', show_id, 'since', since, 'device', device,
         'clients', clients), null
     from viewings;
-
-create view v_live_guests as select user_id from live_guests;
 
 create view player_personal_data as
     select user_id, jsonb_build_object('kind', 'admitted_to_stream', 'show_id', show_id) as data, null::bigint[] as courses

@@ -17,6 +17,7 @@
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/site/student_tabs.hpp"
 #include "coursegate/texts/localizer.hpp"
 
 #include <functional>
@@ -32,16 +33,6 @@ class snapshot_loader;
 namespace coursegate::telegram_bot {
 
 class gateway_client;
-
-// A page of another daemon that students find in the site's navigation; the Mini App has it, too.
-struct menu_item
-{
-    std::string slice;        // "billing"
-    std::string path;         // "/purchases"
-    std::string title;        // a translation key
-    bool is_for_all = false;  // false: only for people who bought, were given or won something there
-    bool is_for_some = false; // instead: only for people whose own_pages have the path
-};
 
 // The handlers' dependencies. Made once in main; outlives the handlers.
 struct bot_context
@@ -59,7 +50,7 @@ struct bot_context
     // Batches the reads of students' views when thousands press a button at once; nullptr: each view is read
     // alone.
     courses::snapshot_loader* view_batch = nullptr;
-    std::vector<menu_item> menu_items{};
+    std::vector<site::student_tab> tabs = site::student_tabs();
 
     // Asks Telegram to label the menu button of the update's chat in this language. Runs in the background: the update
     // does not wait, and on failure the button stays as it was. bot_profile implements it.

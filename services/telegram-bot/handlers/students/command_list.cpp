@@ -1,5 +1,6 @@
 #include "handlers/students/command_list.hpp"
 
+#include "coursegate/site/student_tabs.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::telegram_bot {
@@ -8,8 +9,10 @@ using texts::say;
 
 std::vector<command> student_commands(const integration_hooks& hooks)
 {
-    std::vector<command> all{
-        {"courses", say("Courses, modules and lessons")},
+    std::vector<command> all;
+    for (const auto& tab : site::student_tabs())
+        all.push_back({tab.name, tab.title});
+    const std::vector<command> shortcuts{
         {"next", say("What to do next")},
         {"my", say("Unlocked videos")},
         {"why", say("What is locked, and why")},
@@ -19,10 +22,9 @@ std::vector<command> student_commands(const integration_hooks& hooks)
         {"lang", say("Language")},
         {"stop", say("Turn off Telegram notifications")},
     };
+    all.insert(all.end(), shortcuts.begin(), shortcuts.end());
     for (const auto& added : hooks.commands)
         all.push_back({added.name, added.description});
-    all.push_back({"help", say("Help and support")});
-    all.push_back({"start", say("Start over")});
     return all;
 }
 

@@ -188,7 +188,7 @@ async::task<response> show_lesson_by_id(bot_context& ctx, const update_context& 
         found = here();
     }
     if (found.empty())
-        co_return response(lesson_removed_message(t, my_courses_button(t)));
+        co_return response(lesson_removed_message(t, home_button(t)));
     message out;
     if (found.size() == 1) {
         out = lesson_card_message(ctx, t, s, found.front());

@@ -6,6 +6,7 @@
 #include "handlers/conversation/site_links.hpp"
 #include "handlers/students/screens.hpp"
 #include "handlers/students/storefront.hpp"
+#include "handlers/students/tabs.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -23,7 +24,7 @@ std::string icon_legend(const update_context& t)
 }
 
 // "Basics · 3/5"; without tasks, or for an unlinked user, the title alone.
-std::string title_with_progress(const std::string& title, const outlined_progress& p, bool is_own)
+std::string title_with_progress(const std::string& title, const courses::progress_count& p, bool is_own)
 {
     const auto name = truncate_text(title, 45);
     if (!is_own || p.passable == 0)
@@ -88,7 +89,9 @@ button_rows module_button_rows(const outline& o, const outlined_module& m, bool 
 // The student's progress, and the access expiry where relevant.
 std::string course_progress_text(const update_context& t, const outline& o)
 {
-    return "\n" + escape_html(o.progress.summary(t.tr)) + (o.end.empty() ? "" : "\n⏳ " + escape_html(o.end));
+    return "\n" + escape_html(o.progress.summary(t.tr)) +
+           (o.stepik_benefit.empty() ? "" : "\n" + escape_html(o.stepik_benefit)) +
+           (o.end.empty() ? "" : "\n⏳ " + escape_html(o.end));
 }
 
 // The course, how far the student is in it, and what comes next.
@@ -118,18 +121,13 @@ std::vector<button> refresh_button_row(const update_context& t, const outline& o
         "🔄 " + t.tr.text(say("Refresh progress")), make_callback_data("check", {o.course_id}))};
 }
 
-button my_videos_button(const update_context& t)
-{
-    return callback_button("🎬 " + t.tr.text(say("My videos")), "my");
-}
-
-// The home screen of a student with one course: four buttons, one of which leads to the modules.
+// The home screen of a student with one course: the modules are one tap away.
 message home_message(const bot_context& ctx, const update_context& t, const visible_courses& s,
     const outline& o, const std::string& greeting)
 {
     auto out = course_header(ctx, t, s, o, greeting, true);
-    out.rows.push_back({my_videos_button(t), callback_button("📂 " + t.tr.text(say("All modules")),
-                                                 make_callback_data("back", {o.course_id, 1}))});
+    out.rows.push_back({callback_button(
+        "📂 " + t.tr.text(say("All modules")), make_callback_data("back", {o.course_id, 1}))});
     if (s.can_refresh_progress())
         out.rows.push_back(refresh_button_row(t, o));
     return out;
@@ -157,7 +155,7 @@ message modules_message(const bot_context& ctx, const update_context& t, const v
     if (!has_home && s.can_refresh_progress())
         out.rows.push_back(refresh_button_row(t, o));
     if (has_home || is_one_of_many)
-        out.rows.push_back({my_courses_button(t)});
+        out.rows.push_back({home_button(t)});
     return out;
 }
 
@@ -182,42 +180,6 @@ message courses_message(const update_context& t, const visible_courses& s,
     if (auto pages = page_buttons(here, [](std::int64_t n) { return make_callback_data("courses", {n}); });
         !pages.empty())
         out.rows.push_back(std::move(pages));
-    if (s.is_own)
-        out.rows.push_back({my_videos_button(t)});
-    return out;
-}
-
-// Adds buttons to other daemons' pages, two per row, as in the site's navigation.
-void add_menu_items(message& to, const bot_context& ctx, const update_context& t)
-{
-    if (!t.account || ctx.site.empty())
-        return;
-    std::vector<button> own;
-    for (const auto& p : ctx.menu_items)
-        if (p.is_for_some ? std::ranges::count(t.account->own_pages, p.path) > 0
-                          : p.is_for_all || t.account->entitled_by.contains(p.slice))
-            own.push_back(site_page_button(ctx, p.path, t.tr.text(p.title), t.update.is_group));
-    for (std::size_t i = 0; i < own.size(); ++i) {
-        if (i % 2 == 0)
-            to.rows.emplace_back();
-        to.rows.back().push_back(std::move(own[i]));
-    }
-}
-
-message menu_page(const bot_context& ctx, const update_context& t, const visible_courses& s,
-    std::int64_t page, const std::string& greeting)
-{
-    const auto all = s.courses_of(t.bot);
-    message out;
-    if (all.empty())
-        out.html = greeting + translate_html(t.tr, say("No courses connected yet."));
-    else
-        out = all.size() == 1 ? modules_message(ctx, t, s, *all.front(), 0, greeting)
-                              : courses_message(t, s, all, page, greeting);
-    if (s.must_connect && !ctx.site.empty())
-        out.rows.push_back({site_page_button(
-            ctx, std::string(courses::connect_stepik_path), "🔗 " + t.tr.text(say("Connect Stepik")))});
-    add_menu_items(out, ctx, t);
     return out;
 }
 
@@ -233,6 +195,26 @@ std::string no_progress_reason(const update_context& t, const visible_courses& s
                    ? translate_html(t.tr, say("You are not enrolled in any of our courses on Stepik yet."))
                    : stepik_not_linked_text(t)) +
            "\n\n";
+}
+
+message menu_page(const bot_context& ctx, const update_context& t, const visible_courses& s,
+    std::int64_t page, const std::string& hello)
+{
+    const auto all = s.courses_of(t.bot);
+    const auto now = now_and_next_message(ctx, t, s.home_items);
+    const auto greeting = hello + (now.html.empty() ? no_progress_reason(t, s) : now.html);
+    message out;
+    if (all.empty())
+        out.html = greeting + translate_html(t.tr, say("No courses connected yet."));
+    else
+        out = all.size() == 1 ? modules_message(ctx, t, s, *all.front(), 0, greeting)
+                              : courses_message(t, s, all, page, greeting);
+    if (s.must_connect && !ctx.site.empty())
+        out.rows.push_back({site_page_button(
+            ctx, std::string(courses::connect_stepik_path), "🔗 " + t.tr.text(say("Connect Stepik")))});
+    out.rows.insert(out.rows.begin(), now.rows.begin(), now.rows.end());
+    add_tabs(out, ctx, t, "home");
+    return out;
 }
 
 message module_message(const update_context& t, const visible_courses& s, const outline& o,
@@ -270,25 +252,25 @@ message course_removed_message(const update_context& t)
 {
     message out;
     out.html = translate_html(t.tr, say("This course is no longer available."));
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     return out;
 }
 
-button my_courses_button(const update_context& t)
+button home_button(const update_context& t)
 {
-    return callback_button("← " + t.tr.text(t.account ? say("My courses") : say("Courses")), "courses");
+    return callback_button("← " + t.tr.text(say("Home")), "courses");
 }
 
 message main_menu(
     const bot_context& ctx, const update_context& t, const visible_courses& s, const std::string& greeting)
 {
-    return menu_page(ctx, t, s, 1, greeting + no_progress_reason(t, s));
+    return menu_page(ctx, t, s, 1, greeting);
 }
 
 async::task<response> show_courses(bot_context& ctx, const update_context& t)
 {
     const auto s = co_await find_visible_courses(ctx, t);
-    auto menu = menu_page(ctx, t, s, callback_args(t.update.data).number_at(1), no_progress_reason(t, s));
+    auto menu = menu_page(ctx, t, s, callback_args(t.update.data).number_at(1), {});
     co_await add_offers(ctx, t, s, menu);
     co_return response::edit_or_send(t, std::move(menu));
 }

@@ -12,13 +12,13 @@
 namespace coursegate::telegram_bot {
 
 // The menu's first screen: the list of courses. With a single course it is that course, or its modules for a
-// person without progress in it. `greeting` is HTML and goes above the menu. Below it are links to other
-// daemons' pages that have something for the person.
+// person without progress in it. `greeting` is HTML and goes above the menu. What is happening now comes
+// before the courses, and the tabs after them.
 message main_menu(const bot_context& ctx, const update_context& t, const visible_courses& s,
     const std::string& greeting = {});
 
-// "← My courses": the fallback button for screens that lead nowhere else.
-button my_courses_button(const update_context& t);
+// "← Home": the fallback button for screens that lead nowhere else.
+button home_button(const update_context& t);
 
 // The response to outdated buttons and guessed course ids.
 message course_removed_message(const update_context& t);

@@ -244,7 +244,7 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
     out.rows.push_back(
         {waiting.lesson_id != 0 ? callback_button("← " + t.tr.text(say("Back to lesson")),
                                       make_callback_data("lesson", {requested, waiting.lesson_id}))
-                                : my_courses_button(t)});
+                                : home_button(t)});
 
     auto reply = response::edit_or_send(t, std::move(out));
     reply.replies.front().key = waiting.key;

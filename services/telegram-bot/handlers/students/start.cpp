@@ -5,6 +5,7 @@
 #include "handlers/students/menu.hpp"
 #include "handlers/students/screens.hpp"
 #include "handlers/students/storefront.hpp"
+#include "handlers/students/tabs.hpp"
 
 namespace coursegate::telegram_bot {
 namespace {
@@ -19,6 +20,16 @@ std::string greeting(const update_context& t)
            "\n\n";
 }
 
+std::string help_introduction(const update_context& t)
+{
+    std::string sections;
+    for (const auto& page : site::student_pages(slices::audience::students))
+        sections += (sections.empty() ? "" : ", ") + t.tr.text(page.title);
+    return translate_html(t.tr,
+        say("Home shows what is next for you. Library has your courses and more: {sections}."),
+        {{"sections", sections}});
+}
+
 // Shows what there is to watch and to buy. A school that offers nothing to unlinked users has only its students, so
 // there the bot explains itself and offers to link the account.
 async::task<response> welcome_new_user(bot_context& ctx, const update_context& t)
@@ -31,6 +42,7 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& t
                           t.tr, say("Already a student or customer? Sign in first so you do not pay twice."));
         offers.rows.push_back({callback_button(t.tr.text(say("I already have an account")), "link")});
         offers.rows.push_back({callback_button(t.tr.text(say("Lessons and modules")), "courses")});
+        add_tabs(offers, ctx, t, "home");
         co_return response(std::move(offers));
     }
     auto out = co_await show_link_options(ctx, t);
@@ -41,6 +53,7 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& t
             say("Pass a lesson on Stepik and its video unlocks automatically. Track your progress here and "
                 "get notified when a video unlocks.")) +
         "\n\n" + (offers.html.empty() ? "" : offers.html + "\n\n") + first.html;
+    add_tabs(first, ctx, t, "home");
     co_return out;
 }
 
@@ -78,14 +91,13 @@ async::task<response> show_help(bot_context& ctx, const update_context& t)
     // The button is from an old menu, or forged.
     if (t.update.kind == update_kind::button_pressed && t.update.data != "help")
         out.html = translate_html(t.tr, say("This button is from an old menu and no longer works.")) + "\n\n";
-    out.html +=
-        translate_html(t.tr, say("I show your course progress and notify you when a video unlocks.")) + "\n";
+    out.html += help_introduction(t) + "\n";
     for (const auto& c : student_commands(ctx.hooks))
         out.html += "\n/" + std::string(c.name) + " · " + translate_html(t.tr, c.description);
     if (t.account && t.account->is_staff())
         out.html += "\n\n/admin · " + translate_html(t.tr, say("For authors and staff"));
     co_await add_help_buttons(ctx, t, out);
-    out.rows.push_back({my_courses_button(t)});
+    add_tabs(out, ctx, t, "help");
     co_return response::edit_or_send(t, std::move(out));
 }
 

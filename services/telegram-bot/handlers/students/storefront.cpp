@@ -4,8 +4,6 @@
 #include "handlers/conversation/site_links.hpp"
 #include "storage/free_and_purchased_lessons.hpp"
 
-#include "coursegate/slices/page_roles.hpp"
-
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
@@ -13,7 +11,7 @@ namespace {
 
 using texts::say;
 
-// The greeting must fit on a phone's screen; the shop has the rest.
+// The greeting must fit on a phone's screen; Catalog has the rest.
 constexpr std::size_t max_offered_courses = 4;
 constexpr std::size_t max_offered_products = 2; // of each course
 
@@ -96,22 +94,16 @@ async::task<message> offers_message(
             all.push_back(build_course_offer(s, *c, window));
     std::stable_partition(
         all.begin(), all.end(), [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
-    bool has_more = false;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        const bool is_shown = i < max_offered_courses;
-        if (is_shown)
-            add_course_offer(out, ctx, t, all[i], all.size() == 1);
-        has_more = has_more || all[i].products.size() > (is_shown ? max_offered_products : 0);
-    }
-    if (has_more)
-        out.rows.push_back({mini_app_button(ctx, slices::find_page_by_role(slices::page_role::shop).path,
-            t.tr.text(say("All courses and prices")), t.update.is_group)});
+    for (std::size_t i = 0; i < std::min(all.size(), max_offered_courses); ++i)
+        add_course_offer(out, ctx, t, all[i], all.size() == 1);
     co_return out;
 }
 
 async::task<void> add_offers(bot_context& ctx, const update_context& t, const visible_courses& s,
     message& menu, std::int64_t only_course)
 {
+    if (only_course == 0 && !s.home_items.empty())
+        co_return; // offers must not push tonight's ticket down
     const auto offers = co_await offers_message(ctx, t, s, only_course);
     menu.rows.insert(menu.rows.begin(), offers.rows.begin(), offers.rows.end());
 }

@@ -37,7 +37,8 @@ async::task<visible_courses> find_visible_courses(
         if (ctx.view_batch != nullptr)
             out.view = co_await ctx.view_batch->load(t.account->user_id);
         else
-            out.view = co_await courses::load_student_snapshot(ctx.db, t.account->user_id);
+            out.view = co_await courses::load_student_snapshot(ctx.db, t.account->user_id, true);
+        out.home_items = std::move(out.view.home_items);
         out.is_own = true;
         out.must_connect = std::ranges::any_of(
             out.view.student.courses_to_connect, [&](std::int64_t id) { return t.bot.serves_course(id); });

@@ -14,7 +14,8 @@ namespace coursegate::telegram_bot {
 struct visible_courses
 {
     courses::student_snapshot view;
-    bool is_own = false;       // with the student's progress; false: the public view
+    std::vector<courses::library_item> home_items; // also of a person without courses
+    bool is_own = false;                           // with the student's progress; false: the public view
     bool must_connect = false; // one of the bot's courses needs a Stepik connection, which the person lacks
 
     std::vector<const courses::student_course*> courses_of(const bot& b) const; // they point into `view`

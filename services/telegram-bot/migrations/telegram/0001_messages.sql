@@ -154,13 +154,10 @@ create trigger messages_erase_content before insert or update on messages for ea
 
 create view v_bots as select name, username, courses, named_at from bots;
 
--- What the bot shows to an account. Always one row; `roles` is null for non-staff. `entitled_by`: the slices where the
--- person has bought something, or was given or won it.
+-- What the bot shows to an account. Always one row; `roles` is null for non-staff.
 create function rights_of(person uuid)
-returns table (roles text[], authors_of bigint[], entitled_by text[], is_locked boolean) language sql stable as $$
+returns table (roles text[], authors_of bigint[], is_locked boolean) language sql stable as $$
     select array_agg(role), array_agg(course_id) filter (where role = 'author'),
-        array(select slice from access.v_entitlements where user_id = person
-            union select provider from telegram.v_goods_holders where user_id = person),
         count(*) > 0 and exists (select from accounts.v_locked_staff l where l.user_id = person)
     from accounts.v_roles where user_id = person $$;
 
@@ -185,8 +182,8 @@ end $$;
 
 -- rights_of with the person's teams. OFFSET keeps the planner from calling teams_of twice.
 create function rights_with_teams(person uuid)
-returns table (roles text[], authors_of bigint[], entitled_by text[], is_locked boolean, teams text[])
+returns table (roles text[], authors_of bigint[], is_locked boolean, teams text[])
 language sql stable as $$
-    select r.roles, r.authors_of, r.entitled_by,
+    select r.roles, r.authors_of,
         r.is_locked or (t.teams <> '{}' and exists (select from accounts.v_locked_staff l where l.user_id = person)), t.teams
     from telegram.rights_of(person) r, (select telegram.teams_of(person) as teams offset 0) t $$;

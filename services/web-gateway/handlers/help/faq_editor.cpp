@@ -20,11 +20,11 @@ namespace {
 // The answers hold for every school.
 constexpr auto suggested_faq = std::to_array<std::pair<std::string_view, std::string_view>>({
     {say("I passed a lesson. Why is its video still locked?"),
-        say("A video unlocks a few minutes after you solve the last task. In “My courses”, you can see "
+        say("A video unlocks a few minutes after you solve the last task. On the home page, you can see "
             "what is left in each lesson and refresh your progress.")},
     {say("Can I watch on my phone?"), say("Yes. Videos play in your mobile browser. No app is required.")},
     {say("How long can I watch the videos?"),
-        say("If your access has an expiry date, it is shown in “My courses”. We will remind you before "
+        say("If your access has an expiry date, it is shown on the home page. We will remind you before "
             "it expires.")},
     {say("I cannot sign in. What should I do?"),
         say("Use the same sign-in method as the first time. A different method may create a new, empty "

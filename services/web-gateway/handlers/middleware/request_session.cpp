@@ -40,9 +40,7 @@ request_session to_request_session(const gateway& g, active_session s, const std
     out.needs_touch = should_touch_session(s.last_seen_at, s.now);
     const auth_state shown{s.signed_in_by, s.created_at, s.factor_at, s.has_factor, s.now};
     const auto session_id = s.session_id;
-    auto own_pages = std::move(s.own_pages);
     out.who = visitor_of(std::move(s));
-    out.who.own_pages = std::move(own_pages);
     out.who.session_id = session_id;
     out.who.auth = shown;
     // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the

@@ -1,5 +1,4 @@
-// Batches the session look-ups of concurrent requests. Starting the statement costs several times as much as
-// reading one session, because each module adds its views to accounts.v_student_pages.
+// Batches the session look-ups of concurrent requests. Starting the statement costs more than reading one session.
 #pragma once
 
 #include "storage/accounts/sessions.hpp"

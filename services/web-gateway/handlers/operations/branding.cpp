@@ -13,7 +13,6 @@
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/school_branding.hpp"
 #include "coursegate/site/validation.hpp"
-#include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/slices/page_roles.hpp"
 
 #include <nlohmann/json.hpp>
@@ -43,29 +42,15 @@ void apply_branding(const school_branding& s)
     site::set_school(std::move(out));
 }
 
-// A slice that sells, gives or awards something has pages for students. The navigation hides them until the
-// slice has anything to show. Likewise the foot has legal links once a seller has terms.
-async::task<void> update_hidden_menu_items(gateway& g)
+// Pages recommend the shop once it sells anything, and the footer has legal links once a seller has terms.
+async::task<void> update_shop_links(gateway& g)
 {
-    std::vector<std::string> empty;
     const auto shop = slices::find_page_by_role(slices::page_role::shop);
-    for (const auto& s : slices::enabled_slices()) {
-        std::vector<std::string> menu_items;
-        for (const auto& one : s.navigation)
-            if (one.only_for.empty() &&
-                (one.open_to == slices::audience::students || one.open_to == slices::audience::anybody))
-                menu_items.push_back(one.path);
-        const bool sells_goods = std::ranges::count(s.required_modules, shop.service) > 0;
-        if (menu_items.empty() || !(sells_goods || s.extends("access.v_entitlements")))
-            continue;
-        auto load = [&](db::transaction& tx) { return module_has_content(tx, s.service); };
-        const bool is_used = co_await g.db.read_once(load);
-        if (!is_used)
-            empty.insert(empty.end(), menu_items.begin(), menu_items.end());
-    }
+    auto load = [&](db::transaction& tx) { return module_has_content(tx, shop.service); };
+    const bool sells_anything = co_await g.db.read_once(load);
     auto terms = co_await g.db.read_once(list_seller_terms_paths);
     auto now = site::current_school();
-    now.hidden_menu_paths = std::move(empty);
+    now.sells_anything = sells_anything;
     now.terms = std::move(terms);
     site::set_school(std::move(now));
 }
@@ -208,7 +193,7 @@ async::task<http::response> branding_asset_route(gateway& g, http::request& requ
 async::task<void> refresh_branding(gateway& g)
 {
     apply_branding(co_await g.db.read_once(load_branding));
-    co_await update_hidden_menu_items(g);
+    co_await update_shop_links(g);
 }
 
 } // namespace coursegate::web_gateway

@@ -137,7 +137,7 @@ struct agenda_writer
                         {"passed", std::to_string(s.steps_passed)},
                         {"total", std::to_string(s.steps_total)}}),
                 tr.text(say("Last seen on Stepik {when}"), {{"when", tr.time_ago(s.last_viewed)}}), {}};
-            one.actions.push_back({tr.text(say("Help")),
+            one.actions.push_back({tr.text(say("Help student")),
                 student_page_path(s.user_id) + "?course=" + std::to_string(s.course_id) +
                     "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id)});
             if (rights_of(who, right::students).can_edit(s.course_id))

@@ -28,6 +28,7 @@
 #include "coursegate/site/etag.hpp"
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/pages.hpp"
+#include "coursegate/site/student_tabs.hpp"
 #include "coursegate/site/time_zones.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/slices/page_roles.hpp"
@@ -269,6 +270,19 @@ http::response app_error_response(const gateway& g, int status, const reader& se
     return render_app_message(g, status, n, seen_by);
 }
 
+// The shell is sent before the sign-in, so app.js picks the labels in the account's language.
+nlohmann::json app_tabs_json(const gateway& g)
+{
+    nlohmann::json out;
+    for (const auto& tab : site::student_tabs()) {
+        nlohmann::json details{{"sections", tab.sections}};
+        for (const auto language : texts::languages)
+            details["labels"][std::string(language)] = g.pages.text(language, tab.title);
+        out.push_back({{"path", tab.path}, {"icon", tab.icon}, {"details", details.dump()}});
+    }
+    return out;
+}
+
 async::task<http::response> app_shell(gateway& g, http::request& request)
 {
     const auto seen_by = reader_of(request);
@@ -277,6 +291,7 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     nlohmann::json data;
     data["lang"] = seen_by.language;
     data["pages"] = g.pages_in_app;
+    data["main_tabs"] = app_tabs_json(g);
     data["shop_path"] = slices::find_page_by_role(slices::page_role::shop).path;
     data["purchases_path"] = slices::find_page_by_role(slices::page_role::purchases).path;
     for (const auto* name : {"site.css", "app.css", "app.js", "controls.js", "live_updates.js", "player.js",
@@ -367,7 +382,7 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
 async::task<http::response> app_courses_fragment(gateway& g, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_dashboard(g, who.user_id, seen_by);
+    const auto dashboard = co_await load_home(g, who.user_id, seen_by);
     auto html = sign_poster_urls(g, who.user_id, courses_html(g.pages, "app_courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, http::response::html(200, std::move(html))));
 }

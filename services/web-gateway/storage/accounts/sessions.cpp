@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
-    active_session, (), (session_id, signed_in_by, created_at, factor_at, last_seen_at, now, own_pages))
+    active_session, (), (session_id, signed_in_by, created_at, factor_at, last_seen_at, now))
 BOOST_DESCRIBE_STRUCT(
     listed_session, (), (session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address))
 
@@ -35,15 +35,14 @@ constexpr db::statement delete_by_token{
 constexpr db::statement select_live{"accounts.find_session", R"(
     select t.nth, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, nth), lateral (
       select s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
-        statement_timestamp() as now, u.*,
-        array(select path from accounts.v_student_pages p where p.user_id = s.user_id) as own_pages
+        statement_timestamp() as now, u.*
       from accounts.sessions s join accounts.known_people u using (user_id)
       where s.expires_at > statement_timestamp() and s.token_hash = t.token_hash
         and (s.lent_by is null or accounts.may_issue_sign_in(s.lent_by, s.user_id)) limit 1) found)"};
 
 constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
     select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
-      statement_timestamp() as now, u.*, '{}'::text[] as own_pages
+      statement_timestamp() as now, u.*
     from accounts.sessions s join accounts.known_people u using (user_id)
     where s.expires_at > statement_timestamp() and s.signed_in_by = 'mini_app'
       and s.session_id = (select session_id from accounts.play_links where id_hash = $1))"};

@@ -52,8 +52,7 @@ struct active_session : authenticated_user
     base::time_point created_at{};
     std::optional<base::time_point> factor_at{}; // when the second factor was given in this session
     base::time_point last_seen_at{};
-    base::time_point now{};               // the database's clock
-    std::vector<std::string> own_pages{}; // as in site::visitor
+    base::time_point now{}; // the database's clock
 };
 // One statement. Nothing for a token that is unknown, ended or expired.
 std::optional<active_session> find_session(db::transaction& tx, const std::string& token_hash);

@@ -28,11 +28,11 @@ using namespace texts; // pages use the catalogue's texts
 // The reader of a page.
 struct reader : user_locale
 {
-    std::optional<std::string> name;      // set only for a signed-in reader
-    std::string csrf;                     // for the hidden field of every form
-    bool has_session = false;             // an unidentified visitor whose session cookie has not been checked
-    bool is_staff = false;                // the navigation shows a link to /admin
-    std::vector<std::string> own_pages{}; // as in `visitor`
+    std::optional<std::string> name; // set only for a signed-in reader
+    std::string csrf;                // for the hidden field of every form
+    bool has_session = false;        // an unidentified visitor whose session cookie has not been checked
+    bool is_staff = false;           // the navigation shows a link to /admin
+    std::string path{};              // as in `visitor`
 };
 
 // The language chosen on our pages (cookie `lang`), else the browser's. Empty if neither is one of ours.
@@ -46,23 +46,12 @@ std::string home_path(const reader& who);
 // The attribute by which web-gateway recognizes error_content(), also when another daemon rendered it.
 inline constexpr std::string_view error_page_marker = " data-problem=\"";
 
-// A navigation entry, in addition to the site's own pages.
-struct menu_item
-{
-    std::string path;
-    std::string title;        // a translatable text
-    bool is_open = false;     // shown to anonymous visitors, too
-    bool is_in_app = false;   // shown in the Mini App, too
-    std::string icon{};       // as in slices::navigation_entry
-    bool is_for_some = false; // shown only to readers whose own_pages have the path
-};
-
 // Loaded once at start-up and immutable afterwards, so thread safe.
 class pages
 {
 public:
     // Throws base::bad_configuration naming the file when one is missing or broken.
-    explicit pages(const files& all = built_in_files(), const std::vector<menu_item>& menu_items = {});
+    explicit pages(const files& all = built_in_files());
     ~pages();
     pages(const pages&) = delete;
     pages& operator=(const pages&) = delete;
@@ -136,7 +125,7 @@ private:
     http::response fill_layout(
         const page_part& inside, mustache::value data, const reader& who, int status) const;
     std::string fill_part(std::string_view part, mustache::value data, const reader& who) const;
-    nlohmann::json common_data(std::string_view language, const std::vector<menu_item>& menu_items) const;
+    nlohmann::json common_data(std::string_view language) const;
 
     catalogue texts_;
     std::unique_ptr<templates> templates_;

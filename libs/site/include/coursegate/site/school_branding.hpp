@@ -11,8 +11,7 @@ struct school
     std::string name{};    // empty: our own name
     std::string logo{};    // URL of its image; empty: none
     std::string colours{}; // URL of a stylesheet with its colour; empty: the site's own
-    std::vector<std::string>
-        hidden_menu_paths{};          // paths that the navigation leaves out: there is nothing to see yet
+    bool sells_anything = false;
     std::vector<std::string> terms{}; // the paths of the sellers' terms, for the footer; two at most
 };
 

@@ -55,8 +55,7 @@ struct visitor
     auth_state auth{};                         // how strongly the user is authenticated in this session
     team_rights teams{};
     right route_needs = right::owner; // set by the middleware, from the route's declaration
-    // The paths of the navigation entries with `only_for` that this person sees. Only web-gateway knows them.
-    std::vector<std::string> own_pages{};
+    std::string path{}; // of the requested page, whose tab the navigation marks; only web-gateway sets it
     // The field for which this request's form was refused. record_form_error() sets it, and the middleware shows the
     // error there.
     mutable std::string refused_field{};

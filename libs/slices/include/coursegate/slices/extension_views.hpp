@@ -30,10 +30,9 @@ struct extension_point
 
 struct extension
 {
-    std::string service;                            // "guest-list"
-    std::string view;                               // "guests.v_entitlements"
-    std::string point{};                            // "access.v_entitlements"
-    std::map<std::string, std::string> constants{}; // the values of columns that `view` lacks
+    std::string service; // "guest-list"
+    std::string view;    // "guests.v_entitlements"
+    std::string point{}; // "access.v_entitlements"
 };
 
 // Makes each extension point the union of the enabled slices' views; call it after their migrations. Each

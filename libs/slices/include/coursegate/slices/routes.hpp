@@ -73,8 +73,6 @@ struct navigation_entry
     menu_location place = menu_location::gear;
     // A kind of row in accounts.v_today. Readers without such a row find the entry behind the gear. May be empty.
     std::string only_with{};
-    // For students: the slice's view with the `user_id` of everybody who sees the entry. Empty: all do.
-    std::string only_for{};
 };
 
 struct api_scope

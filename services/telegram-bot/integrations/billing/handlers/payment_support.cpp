@@ -63,7 +63,7 @@ message sellers_message(const update_context& t, const std::vector<star_product>
                       say("If you were still charged Stars, send your Telegram receipt to the seller."));
     for (const auto& line : sellers)
         out.html += "\n\n" + line;
-    out.rows.push_back({my_courses_button(t)});
+    out.rows.push_back({home_button(t)});
     return out;
 }
 

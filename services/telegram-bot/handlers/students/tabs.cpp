@@ -1,0 +1,145 @@
+#include "handlers/students/tabs.hpp"
+
+#include "domain/callback_data.hpp"
+#include "handlers/conversation/formatting.hpp"
+#include "handlers/conversation/site_links.hpp"
+#include "handlers/students/screens.hpp"
+#include "handlers/students/visible_courses.hpp"
+
+#include "coursegate/courses/library_items.hpp"
+
+#include <algorithm>
+#include <span>
+
+namespace coursegate::telegram_bot {
+namespace {
+
+using texts::say;
+
+// A message must stay within Telegram's limits whatever the person owns. The Mini App has the whole lists.
+template <class Item>
+std::span<const Item> first_few(const std::vector<Item>& items)
+{
+    return {items.data(), std::min<std::size_t>(items.size(), 3)};
+}
+
+std::string library_item_html(const courses::item_view& item)
+{
+    return escape_html((item.label.empty() ? "" : item.label + ": ") + truncate_text(item.title, 60) +
+                       (item.when.empty() ? "" : " · " + item.when));
+}
+
+void add_item_button(message& to, const bot_context& ctx, const std::string& path, const std::string& label)
+{
+    if (!path.empty() && !ctx.site.empty())
+        to.rows.push_back({site_page_button(ctx, path, truncate_text(label, 45))});
+}
+
+void add_library_section(message& to, const bot_context& ctx, const courses::library_section& section)
+{
+    if (section.id == "more") { // links to whole pages
+        for (std::size_t i = 0; i < section.items.size() && !ctx.site.empty(); ++i) {
+            auto& row = i % 2 == 0 ? to.rows.emplace_back() : to.rows.back();
+            row.push_back(site_page_button(ctx, section.items[i].path, section.items[i].title));
+        }
+        return;
+    }
+    to.html += "\n\n" + bold_title_html(section.title);
+    for (const auto& item : first_few(section.items))
+        to.html += "\n" + library_item_html(item);
+    if (first_few(section.items).size() < section.items.size())
+        to.html += "\n…";
+    if (section.id == "channels") // the others have their pages under "more"
+        add_item_button(to, ctx, section.items.front().path, section.title);
+}
+
+void add_library_courses(message& to, const update_context& t, const visible_courses& s)
+{
+    const auto all = s.courses_of(t.bot);
+    for (const auto* c : first_few(all))
+        to.rows.push_back({callback_button(
+            "📚 " + truncate_text(c->course.name(), 45), make_callback_data("back", {c->course.id, 1}))});
+    to.rows.push_back({callback_button("🎬 " + t.tr.text(say("My videos")), "my")});
+}
+
+} // namespace
+
+void add_tabs(message& to, const bot_context& ctx, const update_context& t, std::string_view current)
+{
+    std::vector<button> all;
+    for (const auto& tab : ctx.tabs) {
+        const auto label = (tab.name == current ? "• " : "") + t.tr.text(tab.title);
+        if (tab.name != "catalog")
+            all.push_back(callback_button(label, std::string(tab.name)));
+        else if (!ctx.site.empty())
+            all.push_back(mini_app_button(ctx, tab.path, label, t.update.is_group));
+    }
+    to.rows.emplace_back(all.begin(), all.end() - 2); // a phone cuts the labels of a longer row
+    to.rows.emplace_back(all.end() - 2, all.end());
+}
+
+message now_and_next_message(
+    const bot_context& ctx, const update_context& t, const std::vector<courses::library_item>& items)
+{
+    message out;
+    if (t.update.is_group)
+        return out;
+    const auto all = courses::now_and_next(t.tr, items);
+    for (const auto& item : first_few(all)) {
+        out.html += (item.is_urgent ? "🔴 " : "📌 ") + library_item_html(item) + "\n\n";
+        add_item_button(out, ctx, item.path, item.action + " · " + item.title);
+    }
+    return out;
+}
+
+async::task<response> show_library(bot_context& ctx, const update_context& t)
+{
+    if (t.update.is_group)
+        co_return private_chat_only_reply(t);
+    if (!t.account)
+        co_return co_await show_link_options(ctx, t);
+    const auto s = co_await find_visible_courses(ctx, t);
+    const auto query = [&](db::transaction& tx) {
+        return courses::load_library_items(tx, t.account->user_id);
+    };
+    auto items = co_await ctx.db.read_once(query);
+    const auto sections = courses::library_sections(t.tr, std::move(items));
+    message out{bold_title_html(t.tr.text(say("Library")))};
+    if (s.is_own)
+        add_library_courses(out, t, s);
+    for (const auto& section : sections)
+        add_library_section(out, ctx, section);
+    if (!s.is_own && sections.empty())
+        out.html += "\n" + translate_html(t.tr, say("Your courses and purchases will appear here."));
+    else if (!ctx.site.empty())
+        out.rows.push_back({mini_app_button(ctx, "/library", t.tr.text(say("Open full library")))});
+    add_tabs(out, ctx, t, "library");
+    co_return response::edit_or_send(t, std::move(out));
+}
+
+async::task<response> show_catalog(bot_context& ctx, const update_context& t)
+{
+    const auto tab = std::ranges::find(ctx.tabs, std::string_view("catalog"), &site::student_tab::name);
+    if (tab == ctx.tabs.end() || ctx.site.empty())
+        co_return co_await show_courses(ctx, t);
+    message out{translate_html(t.tr, say("Everything that the school offers is in the catalog."))};
+    out.rows.push_back({mini_app_button(ctx, tab->path, t.tr.text(say("Open catalog")), t.update.is_group)});
+    add_tabs(out, ctx, t, "catalog");
+    co_return response(std::move(out));
+}
+
+async::task<response> show_profile(bot_context& ctx, const update_context& t)
+{
+    message out{bold_title_html(t.tr.text(say("Profile")))};
+    out.rows.push_back({callback_button("🌍 " + t.tr.text(say("Language")), "lang")});
+    if (t.account) {
+        out.rows.back().push_back(callback_button("🔔 " + t.tr.text(say("Notifications")), "notify_open"));
+        out.rows.push_back({callback_button(t.tr.text(say("Sign in to the site")), "site")});
+    }
+    else
+        out.rows.push_back({callback_button(t.tr.text(say("I already have an account")), "link")});
+    add_tabs(out, ctx, t, "profile");
+    co_return response::edit_or_send(t, std::move(out));
+}
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,17 @@
+// The site's tabs in the bot: the last rows of buttons on each main screen.
+#pragma once
+
+#include "handlers/conversation/update_context.hpp"
+
+#include "coursegate/courses/library.hpp"
+
+namespace coursegate::telegram_bot {
+
+// `current` is the name of the tab to mark. Catalog opens the Mini App at once; the others change the message.
+void add_tabs(message& to, const bot_context& ctx, const update_context& t, std::string_view current);
+
+// A paragraph and a button for each of the most pressing items. Empty in a group, where others would read it.
+message now_and_next_message(
+    const bot_context& ctx, const update_context& t, const std::vector<courses::library_item>& items);
+
+} // namespace coursegate::telegram_bot
