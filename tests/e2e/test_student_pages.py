@@ -1,0 +1,131 @@
+"""Four people open every student page that they can reach, in Russian, which has the longest words. The tabs are the
+same on each page, and nothing overlaps or is cut off (layout.mjs). The long tests add two widths, the Mini App, axe
+and screenshots."""
+import base64
+import re
+
+import pytest
+
+from support import box_office
+from support.images import photo_jpeg
+from support.private_channel import PrivateChannel
+from support.site_crawler import SiteCrawler, matches, page_routes
+from support.small_school import SmallSchool
+from support.stage import add_live_show, go_live
+from support.world import BOT_TOKEN, COURSE, World, eventually
+
+TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
+# The student who owns everything must see every other route.
+NOT_STUDENT_PAGES = re.compile(
+    r"^/(admin|door|invitation-to-team)\b|/bot$"  # for staff
+    r"|^/(login|connect)\b|/(confirm|way-in)$|^/block-sender"  # need a token or a provider: test_every_page.py
+    r"|^/(app|play)\b|^/dashboard/"  # parts of pages
+    r"|^/(me$|go/|p/|t/)|/order$"  # redirects and aliases
+    r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|receipt|light)\b|\.\w+$"  # files
+    r"|^/certificates/(keys|issuer|achievements|revocations|signatures)\b"  # for validators
+)
+
+
+class StudentPageCrawler(SiteCrawler):
+    """Opens every order and event, because each kind looks different."""
+
+    def _local(self, link):
+        url = super()._local(link)
+        return None if url is None or NOT_STUDENT_PAGES.search(url.partition("?")[0]) else url
+
+    def _kinds_of(self, url):
+        return {url} if re.fullmatch(r"/(purchases|events|live|shop)/[\w-]+", url) else super()._kinds_of(url)
+
+
+def open_school(world):
+    school = SmallSchool(world)
+    logo = base64.b64encode(photo_jpeg(256, 256)).decode()
+    world.gateway("PUT", "/v1/school", {"name": "Школа программирования Веры Ивановой", "mark": logo})
+    school.unlinked_paths = [*school.add_samples(), f"/free/{COURSE}/{school.lessons[1]}"]
+    world.sql("update accounts.users set locale = 'ru' where id = %s", school.student["id"])
+    return school
+
+
+def buy_product(school, person, product, roubles):
+    person.send(f"/shop/{product}", f"/shop/{product}/order", way=f"yookassa RUB {roubles}00")
+    box_office.pay(school, school.world.sql("select order_id::text from billing.orders order by ordinal desc")[0][0])
+
+
+@pytest.fixture(scope="module")
+def school():
+    with World("student_pages") as world:
+        school = open_school(world)
+        owner = school.sign_in("student")
+        buy_product(school, owner, PrivateChannel(school, "Закрытый клуб начинающих питонистов").product, 300)
+        webinar = add_live_show(school, title="Вебинар: объектно-ориентированное программирование", places=1)
+        box_office.buy(school, owner, webinar)
+        go_live(school, webinar)
+        school.tonight = box_office.add_show(school, title="Вечер живого кода с разбором ваших проектов", hours=5)
+        box_office.buy(school, owner, school.tonight)
+        school.unlinked_paths += [f"/shop/{webinar['kinds'][0]['kind_id']}/waiting", f"/live/{webinar['show_id']}/chat"]
+        yield school
+        world.assert_no_crashes()
+
+
+def walk(school, name, person, *, is_thorough=True, time_zone="Europe/Moscow", telegram=None):
+    """Returns the routes of student pages that the person has not seen."""
+    all_routes, crawler = page_routes(school.world.modules), StudentPageCrawler(person)
+    routes = [route for route in all_routes if not NOT_STUDENT_PAGES.search(route)]
+    for url in (*(route for route in routes if "{" not in route), *school.unlinked_paths):
+        crawler.follow(url)
+    assert not crawler.problems
+    urls = sorted(crawler.opened)
+    if any(matches("/lessons/{id}", url) for url in urls):
+        urls.append(f"/lessons/{school.lessons[0]}")  # The crawler may have chosen a lesson without a video.
+    app_urls = [url for url in urls if telegram and any(matches(route, f"/app/parts{url}") for route in all_routes)]
+    output = school.browse(
+        "student_pages.mjs",
+        name=name,
+        cookies={cookie.name: cookie.value for cookie in person.cookies},
+        timeZone=time_zone,
+        urls=urls,
+        appUrls=app_urls,
+        telegram={"bot": BOT_TOKEN, "user": telegram},
+        widths=[320, 390, 1280] if is_thorough else [390],
+        tabs=[tab for tab in TABS if tab != "/shop" or "billing" in school.world.modules],
+        isThorough=is_thorough,
+    )
+    print(output)
+    return [route for route in routes if not any(matches(route, url) for url in urls)]
+
+
+def test_owner_of_everything_on_a_phone(school):
+    assert walk(school, "owner", school.sign_in("student"), is_thorough=False) == []
+
+
+@pytest.mark.long("browser")
+def test_owner_of_everything(school):
+    assert walk(school, "owner", school.sign_in("student"), telegram=school.student["telegram"]) == []
+
+
+@pytest.mark.long("browser")
+def test_email_buyer(school):
+    buyer = box_office.add_person(school)
+    buy_product(school, buyer, school.ids["product"], 5000)
+    eventually(120, "the buyer has the course", lambda: "/lessons/" in buyer.get("/dashboard"))
+    assert not {"/lessons/{id}", "/purchases/{order}"} & set(walk(school, "email-buyer", buyer))
+
+
+@pytest.mark.long("browser")
+def test_ticket_holder_in_another_time_zone(school):
+    holder = box_office.add_person(school)
+    school.world.sql("update accounts.users set time_zone = 'Asia/Novosibirsk' where id = %s", holder.id)
+    box_office.buy(school, holder, school.tonight)
+    ((venue_time,),) = school.world.sql(
+        "select to_char(%s::timestamptz at time zone 'Europe/Moscow', 'HH24:MI')", school.tonight["starts_at"]
+    )
+    for path in ("/dashboard", "/library", "/tickets", "/events", "/shop", school.tonight["path"]):
+        assert f"{venue_time} (Москва, UTC+3)" in holder.get(path), path
+    assert "/tickets/{id}/hand-over" not in walk(school, "ticket-holder", holder, time_zone="Asia/Novosibirsk")
+
+
+@pytest.mark.long("browser")
+def test_student_of_a_school_without_modules():
+    with World("student_pages_core", modules=[]) as world:
+        school = open_school(world)
+        assert walk(school, "no-modules", school.sign_in("student"), telegram=school.student["telegram"]) == []
