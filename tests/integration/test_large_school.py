@@ -137,7 +137,7 @@ def ids(school):
 
 def staff_routes():
     table = (ROOT / "services/web-gateway/routes.cpp").read_text()
-    routes = re.findall(r'\{"GET", "([^"]+)",\s*\{?for_(?:staff|roles)\(', table)
+    routes = re.findall(r'\{"GET", "([^"]+)",\s*\{?with_(?:staff|role)_auth\(', table)
     assert set(re.findall(r'"GET",\s*"(/admin[^"]*)"', table)) <= set(routes) and "/admin" in routes
     for declared in slices.declarations().values():
         for route in declared.get("routes", []):
