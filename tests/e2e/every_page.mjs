@@ -22,7 +22,7 @@ const notPages = [
   /^\/free\//, // needs a selected lesson; tests/e2e/test_course.py
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/test_shop.py
   /^\/(posters|covers|school)\//, // images and a stylesheet
-  /\/(signatures|stickers)\/|\.pdf$/, // files; tests/e2e/rewards
+  /\/(signatures|stickers)\/|\.(pdf|jpg)$/, // files; tests/e2e/rewards
   /^\/events\/.*\/posters\/|\/events?\.ics$|\/reader\.js$/, // files; tests/e2e/shows
   /\/drafts\/.*\/picture$/, // a file; tests/e2e/posts
   /\.m3u8$/, // a playlist; tests/e2e/live

@@ -74,6 +74,8 @@ async function checkGuestCheckout(page, screen, checkPage) {
   await checkPage('front');
   await page.getByRole('link', { name: 'Python from the beginning' }).click();
   await page.waitForURL(`${site}${shop}`);
+  const preview = await fetch(await page.locator('[property="og:image"]').getAttribute('content'));
+  assert.equal(preview.headers.get('Content-Type'), 'image/jpeg');
   await page.getByRole('link', { name: 'Watch a free lesson' }).click();
   await plays(page);
   assert.equal(page.url(), `${site}${shop}`); // in the place of its poster

@@ -120,7 +120,7 @@ TEST_CASE("the English plural is found by the singular alone, which is all that 
     CHECK(embedded.text("en", singular, singular, 21) == "21 seconds ago");
 }
 
-TEST_CASE("an event follows the venue's, the reader's or the organiser's clock, and names it")
+TEST_CASE("an event follows the venue's, the reader's or the organizer's clock, and names it")
 {
     const auto now = parse_time("2026-07-03T10:00:00Z"), start = parse_time("2026-07-03T18:00:00Z");
     const auto reader = [&](const char* zone) { return localizer(shared_catalogue(), {"en", zone}, now); };

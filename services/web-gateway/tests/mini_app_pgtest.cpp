@@ -487,8 +487,8 @@ TEST_CASE("the Mini App does not expose or change another user's data")
     CHECK(c.post(token, "/app/dashboard/check", {{"csrf", ""}, {"course", "5"}}).status == 404);
     CHECK(c.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}}).status == 403);
     // Without a session nothing is there at all.
-    for (const auto* path :
-        {"/app/parts/dashboard", "/app/parts/lessons/501", "/app/parts/profile", "/app/moves"})
+    for (const auto* path : {"/app/parts/dashboard", "/app/parts/lessons/501", "/app/parts/library",
+             "/app/parts/profile", "/app/moves"})
         CHECK(c.telegram.get(path).status == 401);
     for (const auto* path :
         {"/app/lessons/501/watch", "/app/dashboard/check", "/app/profile", "/app/session/end"})

@@ -22,7 +22,7 @@ struct viewer_recording
 {
     std::string title;
     std::string path;
-    std::string time_zone; // the organiser's
+    std::string time_zone; // the organizer's
     base::time_point until{};
 };
 BOOST_DESCRIBE_STRUCT(viewer_recording, (), (title, path, time_zone, until))

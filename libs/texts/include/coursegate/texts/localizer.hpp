@@ -18,7 +18,7 @@ struct user_locale
 // Decides whose clock the times of an event follow.
 struct event_zone
 {
-    std::string time_zone = "UTC"; // the venue's, or the organiser's for an online event
+    std::string time_zone = "UTC"; // the venue's, or the organizer's for an online event
     bool is_in_person = false;
 };
 
@@ -56,7 +56,7 @@ public:
     localizer with_full_dates() const;
 
     // An event or a deadline: "today at 19:00 (Moscow, UTC+3)". It is the venue's time for an in-person event. Otherwise
-    // it is the reader's time, or the organiser's when the reader's zone is unknown, which is stored as "UTC".
+    // it is the reader's time, or the organizer's when the reader's zone is unknown, which is stored as "UTC".
     std::string format_event_time(base::time_point t, const event_zone& where = {}) const;
     // A row of a log, in the reader's zone: "5 January at 14:03", "today at 14:03". The current year is left out.
     std::string format_time(base::time_point t) const;
