@@ -74,7 +74,12 @@ TEST_CASE("Home begins with what is next, and Library lists what the person has"
         in_group.update.is_group = true;
         CHECK_THAT(render_as_text(s.press_button(tab, std::move(in_group))), !Contains("Final"));
     }
-    s.main.courses = {6}; // Anna has no course in this bot
+    s.main.courses = {6}; // another author's bot
+    for (const auto* tab : {"home", "library"})
+        CHECK_THAT(render_as_text(s.press_button(tab)), !Contains("Final"));
+
+    s.main.courses = {};
+    s.sql("update accounts.users set stepik_user_id = null");
     CHECK_THAT(render_as_text(s.press_button("home")), Contains(exam) && !Contains("Stepik"));
 }
 

@@ -103,7 +103,7 @@ async::task<response> show_library(bot_context& ctx, const update_context& t)
         return courses::load_library_items(tx, t.account->user_id);
     };
     auto items = co_await ctx.db.read_once(query);
-    const auto sections = courses::library_sections(t.tr, std::move(items));
+    const auto sections = courses::library_sections(t.tr, items_served_by(t.bot, std::move(items)));
     message out{bold_title_html(t.tr.text(say("Library")))};
     if (s.is_own)
         add_library_courses(out, t, s);

@@ -29,6 +29,13 @@ bool visible_courses::is_in_several_courses(std::int64_t lesson_id) const
     }) > 1;
 }
 
+std::vector<courses::library_item> items_served_by(const bot& b, std::vector<courses::library_item> items)
+{
+    std::erase_if(
+        items, [&](const auto& item) { return item.course_id != 0 && !b.serves_course(item.course_id); });
+    return items;
+}
+
 async::task<visible_courses> find_visible_courses(
     bot_context& ctx, const update_context& t, std::int64_t wanted)
 {
@@ -38,7 +45,7 @@ async::task<visible_courses> find_visible_courses(
             out.view = co_await ctx.view_batch->load(t.account->user_id);
         else
             out.view = co_await courses::load_student_snapshot(ctx.db, t.account->user_id, true);
-        out.home_items = std::move(out.view.home_items);
+        out.home_items = items_served_by(t.bot, std::move(out.view.home_items));
         out.is_own = true;
         out.must_connect = std::ranges::any_of(
             out.view.student.courses_to_connect, [&](std::int64_t id) { return t.bot.serves_course(id); });

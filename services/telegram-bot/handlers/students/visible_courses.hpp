@@ -32,4 +32,7 @@ struct visible_courses
 async::task<visible_courses> find_visible_courses(
     bot_context& ctx, const update_context& t, std::int64_t wanted = 0);
 
+// The owner of a bot can read its chats, so a bot for some courses names nothing of the others.
+std::vector<courses::library_item> items_served_by(const bot& b, std::vector<courses::library_item> items);
+
 } // namespace coursegate::telegram_bot
