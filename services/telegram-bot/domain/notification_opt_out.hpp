@@ -14,11 +14,17 @@ enum class opt_out
     block_sender,
 };
 
+// Whether the topic has no switch in the settings.
+inline bool is_fixed_topic(std::string_view topic)
+{
+    return topic == events::topics::purchases || topic == events::topics::account;
+}
+
 // Nobody is left without a way to stop unsolicited messages. Students turn a topic off, where the message has one
 // that is about their studies; a block would silence their own course.
 inline opt_out choose_opt_out(std::string_view topic, bool is_unsolicited, bool is_student)
 {
-    const bool is_fixed = topic == events::topics::purchases || topic == events::topics::account;
+    const bool is_fixed = is_fixed_topic(topic);
     if (is_unsolicited && (!is_student || is_fixed || topic == events::topics::news))
         return opt_out::block_sender;
     // Messages about lessons are the most frequent ones, so they stay short.

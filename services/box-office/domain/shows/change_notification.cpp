@@ -63,7 +63,9 @@ events::notice_wanted show_change_notification(const show& before, const show& a
         n.values["place"] = after.place;
     n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
     n.set_event_zone(after.time_zone, !after.is_online);
-    n.topic = has_opted_in ? events::topics::account : "events";
+    // Turning reminders off must not send anybody to a venue in vain.
+    const bool can_be_muted = !has_opted_in && after.is_for_course() && before.is_online;
+    n.topic = can_be_muted ? "events" : events::topics::account;
     if (after.is_live && after.is_online && !after.is_cancelled())
         n.set_link(after.live_path(), say("Go to live stream"));
     else

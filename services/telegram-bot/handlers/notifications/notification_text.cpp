@@ -1,5 +1,6 @@
 #include "handlers/notifications/notification_text.hpp"
 
+#include "domain/notification_opt_out.hpp"
 #include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/site_links.hpp"
 
@@ -217,7 +218,7 @@ email_text notification_as_email(
     if (what.link && !ctx.site.empty())
         out.text +=
             mail::link_paragraph(translate_with_values(tr, *what.button, what), ctx.site + *what.link);
-    if (!what.urgent) // an urgent email is sent regardless of settings
+    if (!what.urgent || !is_fixed_topic(what.effective_topic())) // otherwise no setting stops this email
         out.text += email_footer(ctx, tr);
     return out;
 }
