@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include <algorithm>
+
 namespace coursegate::box_office {
 namespace {
 
@@ -41,10 +43,13 @@ std::string delivery_details(const ticket_delivery& d, const show& s, const text
     return out;
 }
 
-std::string_view delivery_text(const ticket& t)
+std::string_view delivery_text(const ticket_delivery& d)
 {
+    const auto& t = d.tickets.front();
     if (t.is_cancelled)
         return say("The event “{title}” has been cancelled. You can request a refund from your ticket page.");
+    if (std::ranges::none_of(d.tickets, [&](const ticket& one) { return d.admits_recipient(one); }))
+        return say("These tickets have since been transferred or returned.");
     return t.has_door ? say("The event starts {when}. Show the QR code at the entrance.")
                       : say("The event starts {when}.");
 }
@@ -58,7 +63,7 @@ events::notice_wanted delivery_notification(
     const bool is_unasked = d.is_gift && d.occasion != "transferred";
     auto n = ticket_notification(events::sender::course_if(is_unasked, t.course_id), t, d.recipient_id,
         d.fact, d.tickets.size() > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”"),
-        delivery_text(t));
+        delivery_text(d));
     n.details = delivery_details(d, s, tr);
     if (d.tickets.size() == 1 && t.may_watch && !t.has_door)
         n.set_link(s.live_path(), say("Go to live stream"));

@@ -160,7 +160,7 @@ nlohmann::json ticket_show_data(const context& ctx, const show& s, const visitor
     return {{"show_title", s.title}, {"show_path", s.path()},
         {"when", tr.format_event_time(s.starts_at, s.zone())}, {"stream_when", format_stream_start(tr, s)},
         {"map_url", map_url(s)}, {"place", s.place}, {"is_online", s.is_online}, {"is_live", s.is_live},
-        {"is_cancelled", s.is_cancelled()}};
+        {"has_ended", s.is_over(tr.now())}, {"is_cancelled", s.is_cancelled()}};
 }
 
 nlohmann::json ticket_qr_data(const context& ctx, const std::string& code)
