@@ -11,7 +11,7 @@ async function checkWaitingScreen(page, checkPage) {
     const { now } = Date;
     Date.now = () => now() + 3_600_000; // the phone's clock is wrong
   });
-  await page.getByRole('link', { name: 'Эфир', exact: true }).click();
+  await page.locator(`.now a[href="${path}"]`).click();
   await page.getByRole('timer').getByText(/^0\d:\d\d$/).waitFor();
   assert.equal(page.url(), site + path);
   await page.getByRole('button', { name: 'Проверить звук' }).click();

@@ -69,7 +69,7 @@ await task('who needs me?', owner, 1, 0, async ({ sees }) => {
 });
 await task("today's sales", owner, 1, 0, ({ sees }) => sees('Sales: 3 orders for 5,970 ₽'));
 await task('why is one stuck?', curator, 1, 1, async ({ link, sees }) => {
-  await link('Help');
+  await link('Help student');
   await sees(/3 of \d+/);
   await sees('Unlock lesson');
 });
@@ -84,7 +84,7 @@ await task('write to all who are stuck', curator, null, 2, async ({ page, link, 
   await page.waitForURL(/\/admin\/letters\//);
 });
 await task('open a lesson by hand', curator, 2, 2, async ({ page, link, press, sees }) => {
-  await link('Help');
+  await link('Help student');
   await page.getByLabel('Internal note').first().fill('solved it on paper');
   await press('Unlock lesson');
   await sees('Done.');

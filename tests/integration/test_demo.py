@@ -303,7 +303,7 @@ def test_the_show_has_seats_on_sale(demo, site):
     in_moscow = start + datetime.timedelta(hours=3)
     hours_ahead = (start - datetime.datetime.now(datetime.timezone.utc)) / datetime.timedelta(hours=1)
     assert (
-        "Осталось 3 места" in page and ">Купить<" in page and in_moscow.hour >= 19 and -1 < hours_ahead <= 19.25
+        "Осталось 3 места" in page and ">Купить за " in page and in_moscow.hour >= 19 and -1 < hours_ahead <= 19.25
     ), f"the demo's show is not this evening, or has not three places on sale:\n{page}"
 
 

@@ -46,10 +46,10 @@ TEST_CASE("a list is on one page as long as Telegram takes its buttons")
         return std::vector<button_rows>(things, rows);
     };
     CHECK(paginate(list(0, ""), 7).to == 0);
-    CHECK(paginate(list(90, "Basics"), 1).total == 1);
-    const auto last = paginate(list(91, "Basics"), 9);
+    CHECK(paginate(list(85, "Basics"), 1).total == 1);
+    const auto last = paginate(list(86, "Basics"), 9);
     CHECK(last.current == 2);
-    CHECK(last.from == 90);
-    CHECK(last.to == 91);
-    CHECK(paginate(list(90, std::string(100, 'x')), 1).total == 2); // too many bytes
+    CHECK(last.from == 85);
+    CHECK(last.to == 86);
+    CHECK(paginate(list(85, std::string(100, 'x')), 1).total == 2); // too many bytes
 }

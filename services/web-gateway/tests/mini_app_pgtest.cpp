@@ -135,7 +135,7 @@ TEST_CASE("without a bot's token there is no Mini App")
         CHECK(response.status == 404);
         ++tried;
     }
-    CHECK(tried == 29);
+    CHECK(tried == 33);
 }
 
 TEST_CASE("the shell can be framed by Telegram, runs no third-party script, and shows instructions outside "

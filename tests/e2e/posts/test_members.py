@@ -206,7 +206,7 @@ def test_access_moves_to_a_newly_linked_telegram_account(club, member):
         "insert into accounts.password_hashes (user_id, hash) values (%s, 'none')", member.id
     )  # another sign-in method
     member.send("/profile/identities", "/profile/identities/telegram/unlink")
-    assert "Link your Telegram account first" in member.get("/channels")
+    assert "Confirm your account there" in member.get("/channels")
     club.world.sql(
         "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", other.id, member.id
     )

@@ -29,7 +29,7 @@ button other_methods_button(const update_context& t)
     return callback_button(t.tr.text(say("Try another method")), "link");
 }
 
-std::vector<button> my_courses_row(const update_context& t)
+std::vector<button> home_row(const update_context& t)
 {
     return {callback_button(t.tr.text(say("Home")), "courses")};
 }
@@ -62,7 +62,7 @@ response reply_and_clear_prompt(const update_context& t, message m)
 message already_linked_message(const bot_context& ctx, const update_context& t)
 {
     message m{t.tr.text(say("This Telegram account is already linked to your account on the site."))};
-    m.rows.push_back(my_courses_row(t));
+    m.rows.push_back(home_row(t));
     add_linked_accounts_button(ctx, t, m);
     return m;
 }
@@ -138,7 +138,7 @@ response link_result_reply(
     switch (done.status) {
     case link_status::linked:
         m.html = account_linked_text(t.tr, done.first_name);
-        m.rows.push_back(my_courses_row(t));
+        m.rows.push_back(home_row(t));
         break;
     case link_status::needs_confirmation:
         m = confirm_account_message(t, done);
@@ -166,14 +166,14 @@ response link_result_reply(
         else
             m.html = t.tr.text(
                 say("This link has expired or was already used. Request a new one from the same source."));
-        m.rows.push_back(t.account ? my_courses_row(t) : std::vector<button>{other_methods_button(t)});
+        m.rows.push_back(t.account ? home_row(t) : std::vector<button>{other_methods_button(t)});
         break;
     case link_status::telegram_taken:
         m.html = t.tr.text(
             say("This Telegram account is already linked to a different account on the site. To move it, "
                 "sign in to that account and unlink Telegram."));
         add_linked_accounts_button(ctx, t, m);
-        m.rows.push_back(my_courses_row(t));
+        m.rows.push_back(home_row(t));
         break;
     case link_status::account_taken:
         m.html = t.tr.text(

@@ -5,6 +5,7 @@
 
 #include "coursegate/base/error.hpp"
 #include "coursegate/http/server.hpp"
+#include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
 
 #include <catch2/catch.hpp>
@@ -23,21 +24,14 @@ http::server_settings quiet_server_settings()
     return s;
 }
 
-db::settings unreachable_db_settings() // only its writes would need one
-{
-    db::settings s;
-    s.url = base::secret("postgresql://nobody:nothing@127.0.0.1/none");
-    return s;
-}
-
-struct chat_fixture
+struct chat_fixture : testkit::database
 {
     boost::asio::io_context loop;
     std::map<std::string, http::response> responses; // by path; what is not here is 500
     std::vector<http::request> requests;
     http::server server{loop.get_executor(), quiet_server_settings(), gateway_routes()};
     http::client web{loop.get_executor()};
-    db::pool db{loop.get_executor(), unreachable_db_settings()};
+    db::pool db{loop.get_executor(), settings_as("telegram-bot")};
     texts::catalogue texts;
     std::optional<gateway_client> gateway;
     std::optional<bot_context> ctx;
