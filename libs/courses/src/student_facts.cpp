@@ -89,7 +89,9 @@ constexpr db::statement select_students{"student.courses", R"(
 // A statement of its own, so that lesson pages do not pay for the modules' views.
 const std::string students_at_home_sql = R"(
     select s.*,
-      (select json_strip_nulls(json_agg(i)) from accounts.v_home_items i where i.user_id = s.user_id) as home_items
+      (select json_strip_nulls(json_agg(i)) from accounts.v_home_items i where i.user_id = s.user_id
+        and coalesce(i.course_id, 0) <> all (array(select course_id from accounts.v_unwanted_courses w where w.user_id = s.user_id))
+      ) as home_items
     from ()" + std::string(select_students.sql) +
                                          ") s order by user_id, course_id";
 const db::statement select_students_at_home{"student.home", students_at_home_sql};

@@ -79,11 +79,11 @@ constexpr db::statement select_own{"guests.invitations_of", R"(
     where g.user_id = $1 and g.state = 'in' and (l.until is null or l.until > now()) order by 3, 2)"};
 
 constexpr db::statement accept_own{"guests.accept", R"(
-    update guests.guests set user_id = $2 where guest_id = $1 and user_id is null
+    update guests.guests set user_id = $2, accepted_at = now() where guest_id = $1 and user_id is null
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr db::statement accept_held{"guests.accept_by_link", R"(
-    update guests.guests set user_id = $2, address_of = $2
+    update guests.guests set user_id = $2, address_of = $2, accepted_at = now()
     where guest_id = $1 and user_id is null and (until is null or until > now())
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 

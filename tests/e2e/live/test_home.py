@@ -2,8 +2,10 @@
 import re
 
 from support.box_office import add_person, add_show, buy
+from support.goods import add_product
 from support.recordings import await_recording
 from support.stage import add_live_show, go_live
+from support.world import COURSE
 
 
 def rows_about(show, page):
@@ -49,4 +51,22 @@ def test_live_lesson_becomes_a_recording_of_its_course(school):
         assert show["title"] not in outsider.get(page)
     world.sql("update stage.streams set ended_at = now() - interval '169 hours' where show_id = %s", show["show_id"])
     assert [page for page in pages if path in student.get(page)] == []
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+
+
+def test_a_gift_names_nobody_and_can_be_blocked(school):
+    world = school.world
+    show = add_live_show(school, kinds=(), audience="course", title="Незваный эфир")
+    stranger, volunteer, product = add_person(school), add_person(school), add_product(world, "0")
+    world.sql("update accounts.users set email_proved_at = now() where id in (%s, %s)", stranger.id, volunteer.id)
+    world.gateway("POST", "/v1/orders", {"product_id": product, "email": stranger.email})
+    volunteer.send(f"/shop/{product}", f"/shop/{product}/order")
+    listed = str(world.gateway("GET", f"/v1/streams/{show['show_id']}/people"))
+    assert volunteer.email in listed and stranger.email not in listed
+
+    for person in (stranger, volunteer):
+        assert rows_about(show, person.get("/dashboard"))
+        world.sql("insert into accounts.refused_senders values (%s, %s)", person.id, f"course/{COURSE}")
+    assert rows_about(show, volunteer.get("/dashboard")) and not rows_about(show, stranger.get("/dashboard"))
+    world.sql("update billing.products set state = 'withdrawn' where product_id = %s", product)
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})

@@ -36,6 +36,11 @@ create view v_buyers as
     from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
     where o.state = 'paid' and o.given_by is null and o.total > 0;
 
+create view v_acceptances as
+    select o.user_id, c.course_id, o.paid_at as accepted_at
+    from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
+    where o.state = 'paid' and o.given_by is null and o.total = 0;
+
 -- What is on sale, with each price that can be paid now; a product without such a price has one row of nulls. The
 -- sign-in page says what a person is about to buy, and must not take that from its URL.
 create view v_offers as

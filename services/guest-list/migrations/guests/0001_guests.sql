@@ -8,6 +8,7 @@ create table guests (
     until timestamptz, -- null: no end date
     invited_at timestamptz not null default now(),
     invited_by text not null default '', -- the actor, as in the audit log
+    accepted_at timestamptz, -- null: not yet, or the guest needed no confirmation
     address_of uuid -- the account with this address, if any
 );
 create unique index guests_key on guests (course_id, lower(email));

@@ -9,6 +9,11 @@ create view v_entitlements as
     select g.user_id, l.course_id, null::bigint, g.came_at, l.until, g.guest_id::text, 'guest list', false
     from link_guests g join links l using (link_id) where g.state = 'in';
 
+create view v_acceptances as
+    select user_id, course_id, accepted_at from guests where accepted_at is not null
+    union all
+    select g.user_id, l.course_id, g.came_at from link_guests g join links l using (link_id) where g.state = 'in';
+
 create view v_personal_data as
     select user_id, jsonb_build_object('course_id', course_id, 'email', email, 'until', until, 'invited_at', invited_at) as data,
         null::bigint[] as courses

@@ -65,8 +65,9 @@ language sql stable as $$
 $$;
 
 -- A row for each user who may watch or has watched, without staff. `since` is null for someone who has not watched.
--- `is_listed`: the course's staff may read the name. A season pass may have been sold for another course. All joins
--- are full, so that PostgreSQL reads each side once even while its statistics don't know the show yet.
+-- `is_listed`: the course's staff may read the name. A season pass may have been sold for another course, and a
+-- course may have been given to a stranger. All joins are full, so that PostgreSQL reads each side once even while its
+-- statistics don't know the show yet.
 create function viewer_stats(show uuid) returns table (
     user_id uuid, is_listed boolean, since timestamptz, live_seconds bigint, recording_seconds bigint,
     has_replayed boolean, has_seen_offer boolean, has_bought boolean)
@@ -74,7 +75,11 @@ language sql stable as $$
     select user_id, coalesce(a.is_listed, false) or coalesce(l.since, r.since) is not null, least(l.since, r.since),
         coalesce(round(l.seconds), 0)::bigint, coalesce(round(r.seconds), 0)::bigint, r.since is not null,
         o.user_id is not null, b.user_id is not null
-    from (select user_id, bool_or(why <> 'season') as is_listed from tickets.v_stream_rights where show_id = show
+    from (select user_id, bool_or(why <> 'season' and (why <> 'course' or user_id not in (
+            select user_id from accounts.v_course_students
+            where course_id = (select course_id from tickets.v_shows where show_id = show)
+            group by user_id having not bool_or(is_enrolled or has_accepted)))) as is_listed
+        from tickets.v_stream_rights where show_id = show
         group by user_id having every(why <> 'staff')) a
     full join (select user_id, min(minute) as since, sum(seconds) as seconds from stage.viewed_minutes
         where show_id = show group by user_id) l using (user_id)

@@ -19,8 +19,8 @@ create view accounts.v_user_enrolments as
 -- A student is enrolled on Stepik, or has an entitlement to the whole course. There is a row for each reason.
 --   until: when access ends by itself. As for lessons, a student's own expiry does not shorten an entitlement.
 --   has_access: the student may use what comes with the course, such as its live lessons and its channel.
---   has_accepted: the person has paid, or has watched a video since proving the account. An author can give a course to
---     any address, so an entitlement alone lifts no limit on messages. False for enrolments.
+--   has_accepted: the person has paid, or has asked for access or watched a video since proving the account. An author
+--     can give a course to any address, so an entitlement alone lifts no limit on messages. False for enrolments.
 -- PostgreSQL pushes no join condition into this union: filter it by constants, or in a subquery that runs for each row.
 create view accounts.v_course_students as
     select course_id, user_id, stepik_user_id, true as is_enrolled, is_teacher, since, until, last_viewed, has_access,
@@ -30,12 +30,30 @@ create view accounts.v_course_students as
     select t.course_id, t.user_id, null, false, false, t.since, least(t.until, c.access_until), null,
         coalesce(c.access_until > now(), true),
         exists (select from accounts.v_buyers b where b.user_id = t.user_id and b.course_id = t.course_id offset 0)
+            or exists (select from accounts.v_acceptances a where a.user_id = t.user_id and a.course_id = t.course_id
+                and a.accepted_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at) offset 0)
             or exists (select from accounts.watched w where w.user_id = t.user_id and w.course_id = t.course_id
                 and w.last_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at))
     from access.v_entitlements t join accounts.users u on u.id = t.user_id and u.deleted_at is null
     left join courses c on c.course_id = t.course_id
     where t.lesson_id is null and t.since <= now() and (t.until is null or t.until > now())
         and t.source is distinct from 'canary';
+
+-- In plpgsql, so that the home page of a person without blocks starts none of these scans.
+create function accounts.unwanted_courses(person uuid, sender text) returns setof bigint
+language plpgsql stable security definer rows 1 set search_path = '' as $$
+begin
+    return query
+    select course_id from catalog.courses where sender = 'course/' || course_id
+    union select course_id from accounts.user_roles where role = 'author' and sender = 'user/' || user_id
+    except select course_id from accounts.v_user_enrolments where user_id = person
+    except select course_id from accounts.v_buyers where user_id = person
+    except select course_id from accounts.v_acceptances where user_id = person;
+end $$;
+
+-- The courses of blocked senders, unless the person has chosen them. Their gifts stay out of "Now and next".
+create view accounts.v_unwanted_courses as
+    select r.user_id, c.course_id from accounts.refused_senders r, accounts.unwanted_courses(r.user_id, r.sender) c (course_id);
 
 -- The lessons of which a person has watched every video to the end.
 create view accounts.v_watched_lessons as
