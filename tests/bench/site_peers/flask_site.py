@@ -15,6 +15,7 @@ app = Flask(__name__, template_folder=".")
 app.jinja_env.trim_blocks = app.jinja_env.lstrip_blocks = True
 connection = None
 STEPIK_URL = os.environ["STEPIK_URL"]
+HAS_SHOP = "billing" in os.environ["MODULES"]
 CATALOGUE = json.loads(pathlib.Path(os.environ["TEXTS"]).read_text())  # Coursegate's own (tests/bench/peers.py)
 
 SESSION = """
@@ -163,4 +164,4 @@ def dashboard():
     user = found[0]
     courses = [read_course(user, c) for c in query_rows(COURSES, (user["stepik_user_id"],))]
     csrf = hashlib.sha256(b"csrf" + token.encode()).hexdigest()
-    return render_template("dashboard.html", user=user, courses=courses, csrf=csrf)
+    return render_template("dashboard.html", user=user, courses=courses, csrf=csrf, has_shop=HAS_SHOP)

@@ -12,7 +12,8 @@ const [allModules, checkMe, comesNext, finished, notWatched] =
   ['All modules', 'Refresh progress', 'Next:', 'Course completed!', 'You have not watched this video yet'].map(key => text(key)());
 const atStep = text('step {step} on Stepik');
 const tab = (title, mark = '') => press(mark + text(title)(), title.toLowerCase());
-const tabs = [[tab('Home', '• '), tab('Library')], [tab('Help'), tab('Profile')]]; // without APP_URL there is no Catalog
+const catalog = {text: text('Catalog')(), web_app: {url: `${process.env.APP_URL}/app/shop`}};
+const tabs = [[tab('Home', '• '), tab('Library'), catalog], [tab('Help'), tab('Profile')]];
 
 function menu({courses: [course], next}) {
   const id = course.course_id;
