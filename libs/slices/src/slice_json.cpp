@@ -70,8 +70,6 @@ constexpr text_format method_form{"GET", [](std::string_view text) {
 constexpr text_format audience_form{
     "students", [](std::string_view text) { return parse_audience(text).has_value(); }};
 constexpr text_format path_form{"/admin/courses/{id}", is_path};
-constexpr text_format icon_form{"M4 5h16v14H4z",
-    [](std::string_view text) { return consists_of(text, "MmLlHhVvCcSsQqTtAaZz0123456789.- "); }};
 constexpr text_format scope_form{"courses", is_snake_case_name};
 constexpr text_format acting_form{"student",
     [](std::string_view text) { return text == "itself" || text == "student" || text == "staff"; }};
@@ -87,11 +85,13 @@ constexpr base::enum_names<page_role, 3> page_roles{{{{page_role::shop, "shop"},
     {page_role::purchases, "purchases"}, {page_role::invitations, "invitations"}}}};
 constexpr text_format page_role_form{
     "shop", [](std::string_view text) { return page_roles.find(text).has_value(); }};
-constexpr base::enum_names<menu_location, 6> menu_locations{{{{menu_location::gear, "gear"},
-    {menu_location::menu, "menu"}, {menu_location::students, "students"}, {menu_location::health, "health"},
-    {menu_location::course, "course"}, {menu_location::student, "student"}}}};
+constexpr base::enum_names<menu_location, 9> menu_locations{{{{menu_location::settings, "settings"},
+    {menu_location::today, "today"}, {menu_location::contacts, "contacts"},
+    {menu_location::courses, "courses"}, {menu_location::sales, "sales"},
+    {menu_location::analytics, "analytics"}, {menu_location::create, "create"},
+    {menu_location::health, "health"}, {menu_location::course, "course"}}}};
 constexpr text_format location_form{
-    "menu", [](std::string_view text) { return menu_locations.find(text).has_value(); }};
+    "sales", [](std::string_view text) { return menu_locations.find(text).has_value(); }};
 constexpr text_format needs_form{
     "homework", [](std::string_view text) { return parse_right(text).has_value(); }};
 
@@ -214,16 +214,14 @@ std::string read_own_view(const object_reader& m, const char* member, const slic
 
 void read_navigation(const object_reader& m, slice& out)
 {
-    m.reject_unknown({"path", "title", "for", "icon", "place", "only_with"});
-    navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m), {}};
-    if (m.has("icon"))
-        one.icon = m.text("icon", icon_form);
+    m.reject_unknown({"path", "title", "for", "place", "only_with"});
+    navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m)};
     if (m.has("place"))
         one.place = *menu_locations.find(m.text("place", location_form));
     if (m.has("only_with")) {
         one.only_with = m.text("only_with", name_form);
-        if (one.place != menu_location::menu && one.place != menu_location::health)
-            m.throw_invalid("only_with", "is allowed only on entries whose place is 'menu' or 'health'");
+        if (one.place != menu_location::health)
+            m.throw_invalid("only_with", "is allowed only on entries whose place is 'health'");
     }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
@@ -274,6 +272,19 @@ today_line read_today_line(const object_reader& m)
         out.needs = *parse_right(m.text("needs", needs_form));
     out.is_news = m.flag("news");
     return out;
+}
+
+void read_row_kinds(const object_reader& m, slice& out)
+{
+    m.for_each_key("row_kinds", view_form, [&](const object_reader& points, const char* point) {
+        if (!out.extends(point))
+            points.throw_invalid(point, "is not a point that this slice extends");
+        points.for_each_object(point, [&](const object_reader& k) {
+            k.reject_unknown({"kind", "title", "needs"});
+            out.row_kinds.push_back({point, k.text("kind", name_form), k.text("title", title_form),
+                *parse_right(k.text("needs", needs_form))});
+        });
+    });
 }
 
 encrypted_column read_encrypted_column(const object_reader& m, const slice& owner)
@@ -442,7 +453,7 @@ slice read_slice(
     m.reject_unknown({"service", "kind", "summary", "requires", "schemas", "reads", "append_only",
         "disposable", "in_use", "boxes", "extension_points", "extends", "integrations", "publishes", "works",
         "queues", "redrives", "extra_connections", "routes", "navigation", "scopes", "speaks_for", "calls",
-        "audits", "audit_labels", "fault_kinds", "today_lines", "notification_topics"});
+        "audits", "audit_labels", "fault_kinds", "today_lines", "row_kinds", "notification_topics"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -459,6 +470,7 @@ slice read_slice(
     read_connections(m, out);
     read_integrations(m, modules, out);
     read_audits(m, out);
+    read_row_kinds(m, out);
     if (out.extends("accounts.v_personal_data") && !subscribes_to(out, account_deleted_event))
         m.throw_invalid(
             "extends", fmt::format("declares personal data, so a queue must subscribe to '{}' to erase it",
@@ -498,6 +510,8 @@ void link_slices(std::vector<slice>& all)
             known.claim_unique_name(s, "problem type", kind.name);
         for (const auto& line : s.today_lines)
             known.claim_unique_name(s, "Today item", line.kind);
+        for (const auto& kind : s.row_kinds)
+            known.claim_unique_name(s, "kind of row", kind.point + " " + kind.name);
         for (const auto& r : s.routes)
             known.claim_unique_name(s, "route", r.method + " " + r.path);
         check_path_conflicts(s, all);

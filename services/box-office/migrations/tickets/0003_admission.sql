@@ -82,10 +82,8 @@ create function is_visible_to(s shows, person uuid) returns boolean language sql
 $$;
 
 create view shows_today as
-    select 'shows' as kind, array[course_id] as courses, created_at as since, null::text as path, null::text as currency,
-        null::bigint as amount
-    from shows
-    union all select 'show_soon', array[course_id], starts_at, '/admin/events/' || show_id, null, null
+    select 'show_soon' as kind, array[course_id] as courses, starts_at as since, '/admin/events/' || show_id as path,
+        null::text as currency, null::bigint as amount
     from shows where state = 'announced' and ends_at > now() and starts_at < now() + interval '24 hours'
     union all select 'show_unrefunded', array[s.course_id], s.changed_at, '/admin/events/' || s.show_id || '/cancel', null, null
     from shows s where s.state = 'cancelled' and exists (select from tickets t join kinds k using (kind_id)

@@ -34,9 +34,7 @@ create view v_used_units as
 create view v_today as
     select 'homework' as kind, array[p.course_id] as courses, t.created_at as since,
            '/admin/work/tasks/' || t.task_id as path, null::text as currency, null::bigint as amount
-    from tasks t join packages p using (package_id) where t.state = 'waiting'
-    union all
-    select 'packages', array[course_id], created_at, null, null, null from packages;
+    from tasks t join packages p using (package_id) where t.state = 'waiting';
 
 -- For the lesson page. `is_used_today`: the day's units are used up. Only /work shows rarer reasons for having none.
 create view v_current_packages as

@@ -95,13 +95,10 @@ create view post_statuses as
             count(*) filter (where state = 'asked') as asked, count(*) filter (where state = 'unsure') as unsure
         from placements where post_id = p.post_id) c;
 
--- A draft with a channel waits from a day before its time until a week after it. `posts` puts the calendar into the
--- menu.
+-- A draft with a channel waits from a day before its time until a week after it.
 create view editor_today as
-    select 'posts' as kind, array[course_id] as courses, created_at as since, null::text as path,
-        null::text as currency, null::bigint as amount
-    from posts
-    union all select 'post_draft', array[course_id], least(send_at, now()), '/admin/posts/' || post_id, null, null
+    select 'post_draft' as kind, array[course_id] as courses, least(send_at, now()) as since,
+        '/admin/posts/' || post_id as path, null::text as currency, null::bigint as amount
     from posts p where state = 'draft' and send_at between now() - interval '7 days' and now() + interval '24 hours'
         and exists (select from placements l where l.post_id = p.post_id)
     union all select 'post_held', array[course_id], least(send_at, now()), '/admin/posts/' || post_id, null, null

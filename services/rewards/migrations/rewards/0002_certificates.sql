@@ -181,6 +181,4 @@ create view certificates_today as
            null, null
     from certificates c join designs d using (design_id)
     where c.missing = '{name}' and c.state = 'earned' and d.is_on
-      and c.earned_at between now() - interval '30 days' and now() - interval '1 day'
-    union all
-    select 'certificate_designs', courses, created_at, null, null, null from designs;
+      and c.earned_at between now() - interval '30 days' and now() - interval '1 day';

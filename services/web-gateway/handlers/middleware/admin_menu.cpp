@@ -9,6 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
+#include <map>
 
 namespace coursegate::web_gateway {
 
@@ -24,42 +26,46 @@ using slices::audience;
 using slices::menu_location;
 using slices::navigation_entry;
 
-constexpr std::size_t entries_on_phone = 5;
-constexpr std::string_view students_path = "/admin/students";
+struct menu_group
+{
+    menu_location place;
+    const char* icon; // the `d` of an SVG path in a 24×24 square
+};
+
+constexpr std::array<menu_group, 5> menu_groups{{
+    {menu_location::today,
+        "M8 12a4 4 0 1 0 8 0 4 4 0 1 0-8 0M12 3v2m0 14v2M3 12h2m14 0h2M5.6 5.6 7 7m10 10 1.4 1.4M5.6 18.4 7 17M17 7l1.4-1.4"},
+    {menu_location::contacts,
+        "M5 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M2 20c1-4 3-5 7-5s6 1 7 5M16 4a4 4 0 0 1 0 8M18 15c2 .5 3.5 2 4 5"},
+    {menu_location::courses, "M4 5h16v14H4zM10 9v6l5-3z"},
+    {menu_location::sales, "M3 6h18v12H3zM3 10h18M7 14.5h3"},
+    {menu_location::analytics, "M5 20v-7m7 7V4m7 16v-10"},
+}};
 
 navigation_entry builtin_entry(std::string_view path, std::string_view title, site::right needs,
-    menu_location position = menu_location::gear, const char* icon = "")
+    menu_location place, audience open_to = audience::staff)
 {
-    return {std::string(path), std::string(title), audience::staff, icon, needs, position};
+    return {std::string(path), std::string(title), open_to, needs, place};
 }
 
-// All entries in the order in which they are shown. Those that only some people have follow Analytics.
+// In the order in which each place shows them.
 std::vector<navigation_entry> all_menu_entries(const gateway& g)
 {
-    using enum site::right;
-    constexpr auto menu = menu_location::menu;
-    std::vector<navigation_entry> out{
-        builtin_entry("/admin", say("Today"), member, menu,
-            "M8 12a4 4 0 1 0 8 0 4 4 0 1 0-8 0M12 3v2m0 14v2M3 12h2m14 0h2M5.6 5.6 7 7m10 10 1.4 1.4M5.6 18.4 7 17M17 7l1.4-1.4"),
-        builtin_entry(students_path, say("Students"), students, menu,
-            "M5 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M2 20c1-4 3-5 7-5s6 1 7 5M16 4a4 4 0 0 1 0 8M18 15c2 .5 3.5 2 4 5"),
-        builtin_entry("/admin/courses", say("Courses"), member, menu, "M4 5h16v14H4zM10 9v6l5-3z")};
-    auto others = g.navigation;
-    const auto further = std::stable_partition(others.begin(), others.end(),
-        [](const navigation_entry& e) { return e.place == menu_location::menu && e.only_with.empty(); });
-    out.insert(out.end(), others.begin(), further);
-    out.push_back(
-        builtin_entry("/admin/numbers", say("Analytics"), students, menu, "M5 20v-7m7 7V4m7 16v-10"));
-    out.push_back(builtin_entry("/admin/questions", say("Questions"), students, menu, "M4 5h16v11H9l-5 4z"));
-    out.back().only_with = "questions";
-    out.insert(out.end(), further, others.end());
-    out.push_back(builtin_entry("/admin/calendar", say("Access expiry"), students, menu_location::students));
-    out.push_back({"/admin/faq", std::string(say("FAQ")), audience::authors, "", course});
-    out.push_back(builtin_entry("/profile/api-keys", say("API keys"), owner));
-    out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), owner));
-    out.push_back({"/admin/school", std::string(say("School")), audience::admins, ""});
-    out.push_back(
-        builtin_entry(health_path, say("Health"), students, menu, "M12 4 2.5 20h19zM12 10v5m0 2.5v.1"));
+    using site::right;
+    using enum menu_location;
+    std::vector<navigation_entry> out{builtin_entry("/admin", say("Today"), right::member, today),
+        builtin_entry("/admin/grants", say("Video unlocks"), right::students, today),
+        builtin_entry("/admin/students", say("Contacts"), right::students, contacts),
+        builtin_entry("/admin/questions", say("Questions"), right::students, contacts),
+        builtin_entry("/admin/courses", say("Courses"), right::member, courses),
+        builtin_entry("/admin/numbers", say("Analytics"), right::students, analytics),
+        builtin_entry("/admin/school", say("School"), right::owner, settings, audience::admins),
+        builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
+        builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};
+    out.insert(out.end(), g.navigation.begin(), g.navigation.end());
+    out.push_back(builtin_entry("/admin/calendar", say("Access expiry"), right::students, contacts));
+    out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
+    out.push_back(builtin_entry(health_path, say("Health"), right::students, settings));
     return out;
 }
 
@@ -81,17 +87,6 @@ bool has_visible_problems(const gateway& g, const site::visitor& who)
     };
     return g.menu &&
            (std::ranges::any_of(g.menu->problems, is_read) || std::ranges::any_of(g.navigation, matches));
-}
-
-menu_location menu_position_for(const gateway& g, const site::visitor& who, const navigation_entry& e)
-{
-    if (e.path == health_path)
-        return has_visible_problems(g, who) ? menu_location::menu : menu_location::gear;
-    if (e.place == menu_location::menu && !e.only_with.empty() && !entry_has_content(g, who, e))
-        return menu_location::gear;
-    if (e.place == menu_location::students && !rights_of(who, site::right::students).is_staff())
-        return menu_location::gear;
-    return e.place;
 }
 
 bool is_active_entry(std::string_view here, std::string_view path)
@@ -123,42 +118,38 @@ bool may_open_menu_entry(const site::visitor& who, const navigation_entry& entry
 
 nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std::string_view here)
 {
-    auto menu = nlohmann::json::array();
-    auto gear = menu;
-    auto tabs = menu;
-    nlohmann::json out{{"wide", true}};
-    std::size_t students_at = 0;
+    std::map<menu_location, nlohmann::json> links;
+    std::optional<menu_location> current_place;
     for (const auto& e : all_menu_entries(g)) {
         if (!may_open_menu_entry(who, e))
             continue;
-        const bool is_here = is_active_entry(here, e.path);
-        const auto position = menu_position_for(g, who, e);
-        nlohmann::json one{{"path", e.path}, {"name", g.pages.text(who.language, e.title)},
-            {"chosen", is_here}, {"icon", e.icon}, {"is_further", menu.size() >= entries_on_phone},
-            {"is_alarm", e.path == health_path && position == menu_location::menu}};
-        if (e.path == students_path) {
-            students_at = menu.size();
-            tabs.push_back(one);
-        }
-        if (position == menu_location::menu)
-            menu.push_back(std::move(one));
-        else if (position == menu_location::gear) {
-            gear.push_back(std::move(one));
-            if (is_here)
-                out["in_gear"] = true;
-        }
-        else if (position == menu_location::students) {
-            tabs.push_back(std::move(one));
-            if (is_here)
-                menu[students_at]["chosen"] = true;
-            if (here == e.path)
-                out["is_student_tab"] = true;
-        }
+        const bool is_alarm = e.path == health_path && has_visible_problems(g, who);
+        const auto place = is_alarm ? menu_location::today : e.place;
+        const bool is_here =
+            place != menu_location::create && place != menu_location::course && is_active_entry(here, e.path);
+        if (is_here)
+            current_place = place;
+        links[place].push_back({{"path", e.path}, {"name", g.pages.text(who.language, e.title)},
+            {"chosen", is_here}, {"is_alarm", is_alarm}});
     }
-    out["has_student_tabs"] = tabs.size() > 1;
-    out["student_tabs"] = std::move(tabs);
-    out["menu_entries"] = std::move(menu);
-    out["gear_entries"] = std::move(gear);
+    nlohmann::json out{{"wide", true}, {"in_settings", current_place == menu_location::settings},
+        {"settings_entries", links[menu_location::settings]},
+        {"create_entries", links[menu_location::create]},
+        {"can_create", !links[menu_location::create].empty()}};
+    for (const auto& [place, icon] : menu_groups) {
+        const auto& pages = links[place];
+        if (pages.empty())
+            continue;
+        auto group = pages[0];
+        group["icon"] = icon;
+        group["is_current_group"] = place == current_place;
+        group["has_alarm"] = std::ranges::any_of(pages, [](const auto& p) { return p["is_alarm"] == true; });
+        group["group_pages"] = nlohmann::json(pages.begin() + 1, pages.end());
+        out["menu_entries"].push_back(std::move(group));
+        // Deeper pages have tabs or a link back of their own.
+        if (pages.size() > 1 && std::ranges::any_of(pages, [&](const auto& p) { return p["path"] == here; }))
+            out["section_links"] = {{"section_name", pages[0]["name"]}, {"section_pages", pages}};
+    }
     return out;
 }
 
@@ -175,19 +166,10 @@ nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int6
     return out;
 }
 
-nlohmann::json student_links(const gateway& g, const site::visitor& who, const base::uuid& user_id)
-{
-    auto out = nlohmann::json::array();
-    for (const auto& e : g.navigation)
-        if (e.place == menu_location::student && may_open_menu_entry(who, e))
-            out.push_back(entry_link(g, who, e, "?student=" + base::to_string(user_id)));
-    return out;
-}
-
 async::task<void> refresh_menu_state(gateway& g)
 {
     std::vector<std::string> kinds;
-    for (const auto& e : all_menu_entries(g))
+    for (const auto& e : g.navigation)
         if (!e.only_with.empty())
             kinds.push_back(e.only_with);
     auto read = [&](db::transaction& tx) {

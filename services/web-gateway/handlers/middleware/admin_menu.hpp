@@ -1,4 +1,4 @@
-// The menu of the admin area: which entries a person sees, and which of them are under "More".
+// The menu of the admin area: five groups by task, a list of things to create, and the settings.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"
@@ -18,17 +18,15 @@ inline constexpr std::string_view health_path = "/admin/trouble";
 // Whether the entry's route lets this person in. False for the entries of students.
 bool may_open_menu_entry(const site::visitor& who, const slices::navigation_entry& entry);
 
-// The data of an admin page's layout, for templates/staff_menu.part.html and student_tabs.part.html. The entry that
+// The data of an admin page's layout, for templates/staff_menu.part.html and section_links.part.html. The entry that
 // contains the path `here` is marked.
 nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std::string_view here);
 
-// The links that other daemons add to a course's tabs and to a student's page, as far as this person may open them:
-// a list of {link_path, link_title}.
+// The links that other daemons add to a course's tabs, as far as this person may open them: a list of
+// {link_path, link_title}.
 nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int64_t course_id);
-nlohmann::json student_links(const gateway& g, const site::visitor& who, const base::uuid& user_id);
 
-// Reads what is broken and which courses use which slice, so that no page has to. Until the first call, the entries
-// that depend on this are under "More".
+// Reads what is broken, so that no page has to. Health is among the settings until something is.
 async::task<void> refresh_menu_state(gateway& g);
 
 } // namespace coursegate::web_gateway

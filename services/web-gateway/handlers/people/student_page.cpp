@@ -230,7 +230,6 @@ async::task<http::response> render_student_page(
     data["locale"] = u.locale;
     data["since"] = tr.format_day(u.created_at);
     data["contacts"] = student_contact_links_json(tr, about.student);
-    data["more_links"] = student_links(g, who, id);
     data["follows"] = live_refresh_path(id, about.selected);
     std::string roles;
     data["held_roles"] = nlohmann::json::array();

@@ -43,6 +43,12 @@ document.addEventListener('click', (event) => {
   navigator.share({ text: link.dataset.share }).catch(() => {}); // the reader has closed the list
 });
 
+// Tabs scroll sideways on a phone, and the current one may lie beyond the edge.
+for (const tab of document.querySelectorAll(':is(.tabs, .section-links) > [aria-current]')) {
+  const { left, width } = tab.getBoundingClientRect();
+  tab.parentElement.scrollLeft = left + (width - innerWidth) / 2;
+}
+
 // A browser refuses to send a form with an invalid field, and says nothing if that field is hidden or collapsed.
 function reveal(field) {
   for (let part = field; part && part !== field.form; part = part.parentElement) {

@@ -54,12 +54,16 @@ struct route
 // Where a staff navigation entry appears.
 enum class menu_location
 {
-    gear,     // among the rarely used pages
-    menu,     // in the menu itself
-    students, // a tab of Students
-    health,   // no entry: the page is a section of the page Health
-    course,   // a tab of each course; the link has ?course=<id>
-    student,  // a link on the page of each student; it has ?student=<id>
+    settings, // apart from the daily work
+    // The five groups of the menu. A group is named after its first entry.
+    today,
+    contacts,
+    courses,
+    sales,
+    analytics,
+    create, // in the list of things to create
+    health, // no entry: the page is a section of the page Health
+    course, // a tab of each course; the link has ?course=<id>
 };
 
 struct navigation_entry
@@ -67,11 +71,9 @@ struct navigation_entry
     std::string path;  // of a GET route of the same service
     std::string title; // a translatable text
     audience open_to = audience::admins;
-    // The `d` of an SVG path in a 24×24 square, drawn as an outline; empty: no icon of its own.
-    std::string icon;
     right needs = right::owner; // that of its route
-    menu_location place = menu_location::gear;
-    // A kind of row in accounts.v_today. Readers without such a row find the entry behind the gear. May be empty.
+    menu_location place = menu_location::settings;
+    // For `health`: a kind of row in accounts.v_today, which marks Health in the menu. May be empty.
     std::string only_with{};
 };
 

@@ -12,6 +12,7 @@
 #include "coursegate/slices/fault_kinds.hpp"
 #include "coursegate/slices/notification_topics.hpp"
 #include "coursegate/slices/routes.hpp"
+#include "coursegate/slices/row_kinds.hpp"
 #include "coursegate/slices/today_items.hpp"
 
 #include <map>
@@ -50,6 +51,7 @@ struct slice
     std::vector<extension> extensions;
     std::vector<fault_kind> fault_kinds;
     std::vector<today_line> today_lines;
+    std::vector<row_kind> row_kinds;
     std::vector<notification_topic> topics;
     std::vector<encrypted_column> boxes; // all its encrypted columns, including those of the built-in tables
     bool redrives = false;               // it may read any service's dead letters, to show and redrive them
