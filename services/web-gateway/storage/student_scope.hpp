@@ -1,4 +1,4 @@
-// Which students a staff member may see.
+// Which people a staff member may see.
 #pragma once
 
 #include "domain/staff_permissions.hpp"
@@ -9,9 +9,9 @@
 
 namespace coursegate::web_gateway {
 
-// Staff with sees_all see everybody. Authors see the users whom Stepik lists in their courses or whom they created. Of
-// users who only have a grant there they see email and name, because an author can grant access to anyone. In SQL:
-// accounts.students_in_scope(everybody, courses, creator).
+// Staff with sees_all see everybody. Authors see their contacts: the users whom Stepik lists in their courses, whom they
+// created, and those of accounts.v_contacts, such as buyers and ticket holders. Of the last they see only email and
+// name, and have no power over the account. In SQL: accounts.students_in_scope(everybody, courses, creator).
 struct student_scope
 {
     bool everybody = false;

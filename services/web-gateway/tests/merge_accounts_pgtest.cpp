@@ -81,10 +81,9 @@ TEST_CASE("inviting an outside user reveals only email and name, and gives no co
     auto clara = s.signed_in_browser("clara@example.net", "333333333");
     auto felix = s.signed_in_browser("felix@example.net", "666666666");
     s.g.sql("update accounts.users set phone = '79161234567' where id = '" + s.anna + "'");
-    s.g.sql(
-        "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause, entitled_by) "
-        "values (gen_random_uuid(), '" +
-        s.anna + "', 6, 601, 'X', 'confirmed', 'on_enrolment', 'guest-list')");
+    s.g.sql("insert into guests.guests (guest_id, course_id, email, user_id, accepted_at)"
+            " values (gen_random_uuid(), 6, 'anna@example.org', '" +
+            s.anna + "', now())");
     CHECK(clara.get(path).contains("79161234567"));
     const auto seen = felix.get(path);
     CHECK(seen.contains("anna@example.org"));
@@ -105,10 +104,9 @@ TEST_CASE("an author can view an invited outside user whose creator is unknown")
     merge_fixture s;
     auto felix = s.signed_in_browser("felix@example.net", "666666666");
     s.g.sql("update accounts.users set created_by = null where id = '" + s.anna + "'");
-    s.g.sql(
-        "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause, entitled_by) "
-        "values (gen_random_uuid(), '" +
-        s.anna + "', 6, 601, 'X', 'confirmed', 'on_enrolment', 'guest-list')");
+    s.g.sql("insert into guests.guests (guest_id, course_id, email, user_id, accepted_at)"
+            " values (gen_random_uuid(), 6, 'anna@example.org', '" +
+            s.anna + "', now())");
     const auto seen = felix.get("/admin/students/" + s.anna);
     CHECK(seen.contains("anna@example.org"));
     CHECK_FALSE(seen.contains("Restore access"));

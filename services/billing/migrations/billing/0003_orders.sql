@@ -178,6 +178,28 @@ end $$;
 create trigger insert_order_goods after insert on orders for each row when (new.contents @? '$[*].item_id')
     execute function insert_order_goods();
 
+-- The courses of each order that is no gift. An index can't list the people of a course from orders.contents.
+create table order_courses (
+    order_id uuid not null references orders on delete cascade,
+    course_id bigint not null,
+    user_id uuid not null,
+    primary key (order_id, course_id)
+);
+create index order_courses_by_course on order_courses (course_id, user_id);
+create index order_courses_by_user on order_courses (user_id, course_id);
+
+create function store_order_courses() returns trigger language plpgsql as $$
+begin
+    if tg_op = 'UPDATE' then
+        delete from billing.order_courses where order_id = new.order_id;
+    end if;
+    insert into billing.order_courses select distinct new.order_id, c.course_id, new.user_id
+    from jsonb_to_recordset(new.contents) as c(course_id bigint) where new.given_by is null;
+    return null;
+end $$;
+create trigger store_order_courses after insert or update of user_id on orders for each row
+    execute function store_order_courses();
+
 -- Which erased account placed an order that a limit counts. Rows are kept for a year; other orders are anonymous at once.
 create table retained_orders (
     order_id uuid primary key references orders on delete cascade,

@@ -32,6 +32,7 @@ create index tickets_by_buyer on tickets (buyer_id);
 create index tickets_asked_back on tickets (asked_at) where request = 'asked';
 create index tickets_given_back on tickets (order_id, kind_id) where returned_by <> 'order';
 create index tickets_by_show on tickets (show_id);
+create index tickets_transferred on tickets (show_id) where holder_id is distinct from buyer_id;
 
 -- Cancelled shows whose staff have ordered full refunds, including payments that are still in progress.
 create table returned_shows (

@@ -156,17 +156,25 @@ create function creator_has_access(u users) returns boolean language sql stable 
     select case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null then true
         else not accounts.acts_as_author(u.created_by) or accounts.is_student_of_author(u.created_by, u.id) end $$;
 
--- The accounts that a member of the staff sees. storage/student_scope.hpp explains the arguments.
+-- The contacts of a member of the staff. storage/student_scope.hpp explains the arguments. An author can give a course
+-- to any address, so a grant that depends on an entitlement does not count: watching the video accepts the gift.
 create function students_in_scope(everybody boolean, courses bigint[], creator text) returns setof users
 language sql stable as $$
     select * from accounts.users u where u.deleted_at is null and (everybody
         or exists (select from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
             and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
-        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses))
-        -- A buyer without a video yet. The first test is cheap for all accounts at once; OFFSET keeps the second a lookup.
-        or (exists (select from access.v_entitlements t where t.user_id = u.id and t.course_id = any (courses))
-            and exists (select from accounts.v_buyers b where b.user_id = u.id and b.course_id = any (courses) offset 0))
+        or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses) and g.entitled_by is null)
+        or exists (select from accounts.watched w where w.user_id = u.id and w.course_id = any (courses))
         or (u.created_by = creator and accounts.creator_has_access(u))) $$;
+
+-- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
+create function contacts_among(people uuid[], everybody boolean, courses bigint[], creator text)
+returns table (user_id uuid, name text, email text) language plpgsql stable security definer set search_path = '' as $$
+begin
+    return query select u.id, trim(u.first_name || ' ' || u.last_name), u.email
+    from accounts.students_in_scope(everybody, courses, creator) u where u.id = any (people);
+end $$;
 
 -- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave
 -- doesn't count: with an invitation an author could else keep the student's own author from helping. Merging turns the

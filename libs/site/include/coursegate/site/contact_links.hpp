@@ -1,0 +1,51 @@
+// Links the names on a staff page to the pages of these contacts.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::site {
+
+// Knows whose pages the reader may open, so that no link leads to an error. Deleted accounts have no page, and neither
+// have people who have not accepted a gift.
+class contact_links
+{
+public:
+    contact_links() = default;
+    // One statement. The permission `students` opens the page of any contact. Another one does if the person has a row
+    // of accounts.v_contact_activity that needs it: name it as `listed_by` if the page lists such rows.
+    contact_links(db::transaction& tx, const visitor& who, const std::vector<base::uuid>& people,
+        right listed_by = right::students);
+
+    // The same for rows. `user_id` is their member, which may be optional.
+    template <class Row, class Id>
+    contact_links(db::transaction& tx, const visitor& who, const std::vector<Row>& rows, Id Row::* user_id,
+        right listed_by = right::students)
+    {
+        std::vector<base::uuid> people;
+        for (const auto& row : rows)
+            if (const std::optional<base::uuid> id = row.*user_id)
+                people.push_back(*id);
+        *this = contact_links(tx, who, people, listed_by);
+    }
+
+    // Empty if the reader may not open the page.
+    std::string path(const std::optional<base::uuid>& user_id) const;
+
+    // Sets what the partial {{> contact_link}} shows. An empty `name` becomes the contact's name or email.
+    void add_to(
+        nlohmann::json& row, const std::optional<base::uuid>& user_id, const std::string& name = {}) const;
+
+private:
+    std::map<base::uuid, std::string> names_;
+};
+
+} // namespace coursegate::site

@@ -1,0 +1,43 @@
+#include "coursegate/site/contact_links.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/display_name.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::site {
+namespace {
+
+constexpr db::statement select_contacts_among{
+    "site.contacts_among", "select * from accounts.contacts_among($1, $2, $3, $4)"};
+
+} // namespace
+
+contact_links::contact_links(
+    db::transaction& tx, const visitor& who, const std::vector<base::uuid>& people, right listed_by)
+{
+    auto may = rights_of(who, right::students);
+    may.own.merge(rights_of(who, listed_by).own);
+    if (people.empty() || !may.is_staff())
+        return;
+    const std::vector<std::int64_t> courses(may.own.begin(), may.own.end());
+    for (const auto& r : tx.exec(select_contacts_among, people, may.sees_all, courses, who.name()))
+        names_.emplace(db::get<base::uuid>(r, "user_id"),
+            name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")));
+}
+
+std::string contact_links::path(const std::optional<base::uuid>& user_id) const
+{
+    return user_id && names_.contains(*user_id) ? "/admin/students/" + base::to_string(*user_id)
+                                                : std::string();
+}
+
+void contact_links::add_to(
+    nlohmann::json& row, const std::optional<base::uuid>& user_id, const std::string& name) const
+{
+    const auto link = path(user_id);
+    row["contact_path"] = link;
+    row["contact_name"] = name.empty() && !link.empty() ? names_.at(*user_id) : name;
+}
+
+} // namespace coursegate::site
