@@ -4,7 +4,6 @@
 
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "routes.hpp"
-#include "storage/person_search.hpp"
 
 #include "coursegate/async/task_group.hpp"
 #include "coursegate/base/encoding.hpp"
@@ -170,42 +169,6 @@ TEST_CASE("a staff member's eleventh stream closes the oldest")
             one->close();
     };
     c.g.run(watch);
-}
-
-TEST_CASE("a Cyrillic name is found in any case, although the database has the locale C")
-{
-    limits_fixture c;
-    db::session(c.g.settings())
-        .execute_plain("update accounts.users set last_name = 'Шевчук' where first_name = 'Anna'");
-    for (const auto* words : {"шевчук", "ЕВЧ", "ше"})
-        CHECK(c.author.get("/admin/students?q=" + base::percent_encode(words)).contains(">Anna"));
-    CHECK_FALSE(c.author.get("/admin/students?q=" + base::percent_encode("савчук")).contains(">Anna"));
-}
-
-TEST_CASE("people are found by the index, by the beginning of a word where it is short")
-{
-    limits_fixture c;
-    CHECK(c.author.get("/admin/students?q=an").contains(">Anna"));
-    CHECK_FALSE(c.author.get("/admin/students?q=nn").contains(">Anna"));
-    CHECK(c.author.get("/admin/students?q=nna").contains(">Anna"));
-
-    db::session session(c.g.settings());
-    session.execute_plain("set enable_seqscan = off");
-    for (const auto* words : {"zzzz", "an"}) {
-        const auto plan = session.transact([&](db::transaction& tx) {
-            std::string out;
-            for (const auto& row :
-                tx.exec(db::statement{"test.explain",
-                            "explain select 1 from accounts.users u"
-                            " where accounts.user_search_text(u) ilike $1 collate \"und-x-icu\"",
-                            false},
-                    person_search_pattern(words)))
-                out += row[0].as<std::string>();
-            return out;
-        });
-        INFO(plan);
-        CHECK(plan.find("users_by_words") != plan.npos);
-    }
 }
 
 TEST_CASE("wrong passwords from one network do not delay other networks for long")

@@ -20,6 +20,98 @@ begin
         else name || '@' || domain end;
 end $$;
 
+-- Search. Every slice matches names and titles with search_key() and search_matches(): see libs/slices/README.md.
+
+-- Lowercase and without accents or apostrophes, with Cyrillic spelled in Latin, letter by letter. In the locale C,
+-- pg_trgm indexes only ASCII.
+create function transliterate(words text) returns text language plpgsql immutable strict parallel safe as $$
+declare
+    t text := lower(normalize(words, nfkd) collate "und-x-icu");
+begin
+    t := regexp_replace(t, '[\u0300-\u036f''`‘’ʼьъ]', '', 'g');
+    t := replace(replace(replace(replace(replace(t, 'ж', 'zh'), 'х', 'kh'), 'ц', 'ts'), 'ч', 'ch'), 'ш', 'sh');
+    t := replace(replace(replace(replace(replace(t, 'щ', 'shch'), 'ю', 'yu'), 'я', 'ya'), 'є', 'ye'), 'ß', 'ss');
+    return translate(t, 'аеоинврлсктмдпубгзыфэіґәғқңөұүһłøđı', 'aeoinvrlsktmdpubgzyfeigagknouuhlodi');
+end $$;
+
+-- Gives the usual spellings of a transliterated name one form: Yulia, Julia and Yuliya; Olha and Olga. Punctuation
+-- separates words, and the domain of an email address is dropped.
+create function fold_spelling(latin text) returns text language plpgsql immutable strict parallel safe as $$
+declare
+    t text := regexp_replace(latin, '@\S*|[!-/:-?[-`{-~]', ' ', 'g');
+begin
+    t := replace(replace(replace(replace(replace(t, 'kh', 'g'), 'shch', 'S'), 'sch', 'S'), 'sh', 'S'), 'zh', 'Z');
+    t := replace(replace(replace(replace(replace(t, 'ch', 'C'), 'ph', 'f'), 'th', 't'), 'tz', 'ts'), 'x', 'ks');
+    t := regexp_replace(translate(replace(t, 'nder', 'ndr'), 'cqwjyh', 'kkviig'), 'i+[eo]', 'e', 'g');
+    return regexp_replace(t, '([a-z])\1', '\1', 'g');
+end $$;
+
+-- The text to store and index: both forms, with a space on either side of each word.
+create function search_key(words text) returns text language plpgsql immutable strict parallel safe as $$
+declare
+    latin text := accounts.transliterate(words);
+begin
+    return ' ' || latin || ' ' || accounts.fold_spelling(latin) || ' ';
+end $$;
+
+-- LIKE patterns, of which a key must match one, for the query's nth longest word. Null: there is no such word. Each
+-- tolerance accepts what those before it do.
+--   exact: a whole word; spelling: in any spelling; prefix: the beginning of a word;
+--   part: three or more characters anywhere; typo: with one wrong letter, or in the wrong keyboard layout.
+create function search_patterns(query text, nth integer, tolerance text) returns text[]
+language plpgsql immutable strict parallel safe as $$
+declare
+    latin_keys constant text := 'qwertyuiop[]asdfghjkl;''zxcvbnm,.`{}:"<>~';
+    cyrillic_keys constant text := 'йцукенгшщзхъфывапролджэячсмитьбюёхъжэбюё';
+    typed text;
+    word text;
+    folded text;
+    ending text := case when tolerance in ('exact', 'spelling') then ' %' else '%' end;
+    patterns text[];
+begin
+    select w, latin into typed, word
+    from regexp_split_to_table(left(query, 200), '\s+') w,
+        accounts.transliterate(ltrim(btrim(w, ',;"«»“”()<>'), '@')) latin
+    where latin <> '' order by length(latin) desc, w offset nth - 1 limit 1;
+    if not found then
+        return case when nth = 1 then '{}'::text[] end;
+    end if;
+    patterns := array[case when tolerance in ('part', 'typo') and word !~ '^[a-z0-9]{1,2}$' then '%' else '% ' end
+        || regexp_replace(word, '[%_\\]', '\\\&', 'g') || ending];
+    if tolerance = 'typo' then
+        typed := translate(lower(typed collate "und-x-icu"), latin_keys || cyrillic_keys || 'іїє', cyrillic_keys || latin_keys || 's]''');
+        patterns := patterns || accounts.search_patterns(typed, 1, 'prefix');
+    end if;
+    -- Addresses, numbers and codes have one spelling. A full stop may end an initial.
+    folded := btrim(accounts.fold_spelling(word));
+    if tolerance = 'exact' or word !~ '^[a-z][a-z-]*\.?$' or length(folded) < least(2, length(rtrim(word, '.'))) then
+        return patterns;
+    end if;
+    patterns := patterns || ('% ' || folded || ending);
+    if tolerance = 'typo' and length(folded) between 4 and 20 then
+        patterns := patterns || array(
+            select distinct '% ' || left(folded, i - 1) || rest || case when length(folded) < 6 then ' %' else '%' end
+            from generate_series(1, length(folded)) i, unnest(array['_' || substr(folded, i + 1), substr(folded, i + 1),
+                '_' || substr(folded, i), substr(folded, i + 1, 1) || substr(folded, i, 1) || substr(folded, i + 2)]) rest);
+    end if;
+    return patterns;
+end $$;
+
+-- Whether the key has the query's four longest words, in any order. The planner inlines this, and computes the patterns
+-- once if the statement is planned per call. Only the longest word goes to the index, which would otherwise be scanned
+-- for each combination of patterns.
+create function search_matches(key text, query text, tolerance text default 'part') returns boolean
+language sql immutable parallel safe
+return key like any (search_patterns(query, 1, tolerance))
+    and (search_patterns(query, 2, tolerance) is null or (key like any (search_patterns(query, 2, tolerance))) is true)
+    and (search_patterns(query, 3, tolerance) is null or (key like any (search_patterns(query, 3, tolerance))) is true)
+    and (search_patterns(query, 4, tolerance) is null or (key like any (search_patterns(query, 4, tolerance))) is true);
+
+-- For sorting the keys that match: 1 is the best.
+create function search_rank(key text, query text) returns integer language sql immutable parallel safe
+return case when search_matches(key, query, 'exact') then 1 when search_matches(key, query, 'spelling') then 2
+    when search_matches(key, query, 'prefix') then 3 else 4 end;
+
 create table users (
     id uuid primary key,
     email text not null,
@@ -71,6 +163,8 @@ create table users (
         or created_by like 'user/%' and email_proved_at is null and lower(google_email) <> lower(email) then id
         else md5(normalize_mailbox(email))::uuid end) stored,
     links_revoked_at timestamptz, -- see v_link_revocations
+    search_key text not null generated always as (search_key(first_name || ' ' || last_name || ' ' || telegram_username
+        || case when email like '%.invalid' then '' else ' ' || email end)) stored,
     constraint users_role_known check (role in ('student', 'author', 'operator')),
     constraint users_locale_known check (locale in ('ru', 'uk', 'en')),
     constraint users_code_whole check ((boom_code_box is null) = (boom_code_hmac is null)),
@@ -82,9 +176,7 @@ create unique index users_stepik_user_id_key on users (stepik_user_id);
 create unique index users_telegram_id_key on users (telegram_id);
 create unique index users_google_sub_key on users (google_sub);
 create index users_by_creator on users (created_by) where created_by is not null;
--- Staff search by a part of a name or an address. The expression is that of user_search_text().
-create index users_by_words on users using gin ((' ' || email || E' \n ' || first_name || ' ' || last_name || ' ' || first_name ||
-    E' \n ' || telegram_username) collate "und-x-icu" gin_trgm_ops);
+create index users_by_words on users using gin (search_key gin_trgm_ops);
 -- Used for lookups in the views.
 create index users_by_own_telegram on users ((case when telegram_proved_at is not null then telegram_id end));
 -- Few rows: accounts with an unverified Stepik ID entered by an author.
@@ -163,6 +255,9 @@ create view v_readers as
 create view v_telegram_names as
     select id as user_id, telegram_id, telegram_username from users
     where telegram_proved_at is not null and telegram_id is not null and deleted_at is null;
+
+-- Published for search_matches(): the name, the Telegram username and the email address.
+create view v_search_keys as select id as user_id, search_key from users where deleted_at is null;
 
 -- For certificates. v_users has the names too, but beside columns that rewards should not read.
 create view v_names as

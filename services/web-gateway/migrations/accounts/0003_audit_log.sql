@@ -32,7 +32,7 @@ create index audit_log_by_who on audit_log (who, id);
 create index audit_log_by_target_prefix on audit_log (target text_pattern_ops);
 create index audit_log_by_course on audit_log (course_id, id) where course_id is not null;
 create index audit_log_by_time on audit_log (at);
-create index audit_log_by_helper on audit_log using gin ((' ' || on_behalf_of) collate "und-x-icu" gin_trgm_ops)
+create index audit_log_by_helper on audit_log using gin (search_key(on_behalf_of) gin_trgm_ops)
     where on_behalf_of is not null;
 create index audit_log_by_what on audit_log (what text_pattern_ops, id);
 

@@ -1,6 +1,6 @@
 -- Importing and inviting students, and which students a member of staff may see and help.
 --
--- The planner inlines user_search_text(), students_in_scope(), courses_of_student(), furthest_lessons() and former_student_lessons().
+-- The planner inlines students_in_scope(), courses_of_student(), furthest_lessons() and former_student_lessons().
 -- Keep each a single select in `language sql`, neither volatile nor strict.
 
 -- Functions here read views of other schemas, which may be migrated later.
@@ -127,12 +127,6 @@ create view known_people as
         exists (select from second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
         case when exists (select from team_members m where m.user_id = u.id) then teams_of(u.id) else '{}' end as teams
     from users u;
-
--- The search text of a user: email, name (either order) and Telegram name, each after a space. The index
--- users_by_words is on the same expression.
-create function user_search_text(u users) returns text language sql immutable as $$
-    select ' ' || u.email || E' \n ' || u.first_name || ' ' || u.last_name || ' ' || u.first_name || E' \n '
-        || u.telegram_username $$;
 
 -- Whether the user has ever signed in or linked an external account.
 create function has_signed_in(person uuid) returns boolean language sql stable as $$

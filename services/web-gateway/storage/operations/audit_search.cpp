@@ -17,13 +17,13 @@ constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
     from accounts.audit_log a
     where ($1::bigint[] is null or course_id = any ($1) or who = $2)
       and ($3::text is null or who = $3
-        or (on_behalf_of is not null and ' ' || on_behalf_of ilike $11 collate "und-x-icu")
+        or (on_behalf_of is not null and accounts.search_matches(accounts.search_key(on_behalf_of), $3))
         or who = any (array(
-        select 'user/' || p.id from accounts.users p where accounts.user_search_text(p) ilike $11 collate "und-x-icu")))
+        select 'user/' || p.id from accounts.users p where accounts.search_matches(p.search_key, $3))))
       and ($4::text is null or what = $4 or (what ~>=~ ($4 || '.') and what ~<~ ($4 || '/')))
       and ($5::text is null or target = $5 or (target ~>=~ ($5 || '/') and target ~<~ ($5 || '0')))
       and ($6::bigint is null or course_id = $6)
-      and ($12::text is null or $12 in (daemon, through))
+      and ($11::text is null or $11 in (daemon, through))
       and ($7::timestamptz is null or at >= $7) and ($8::timestamptz is null or at < $8)
       and ($9::bigint is null or id < $9)
     order by id desc limit $10)",
@@ -82,9 +82,8 @@ std::vector<audit_row> find_audit_rows(
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }
-    auto out = db::read_all<audit_row>(
-        tx.exec(select_rows, f.visible_courses, f.own, f.person, f.what, target, f.course_id, f.from, f.to,
-            before, limit, person_search_pattern(f.person.value_or("")), f.daemon));
+    auto out = db::read_all<audit_row>(tx.exec(select_rows, f.visible_courses, f.own, f.person, f.what,
+        target, f.course_id, f.from, f.to, before, limit, f.daemon));
     fill_in_emails(tx, out);
     return out;
 }

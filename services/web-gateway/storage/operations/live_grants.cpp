@@ -25,8 +25,8 @@ constexpr db::statement select_grants{"access.watch_grants", R"(
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
     where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)
       and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or (u.id is not null and (
-        accounts.user_search_text(u) ilike $4 collate "und-x-icu"
-          or u.stepik_user_id = case when $4 ~ '^% ?[0-9]{1,18}%$' then translate($4, '% ', '')::bigint end)))
+        accounts.search_matches(u.search_key, $4)
+          or u.stepik_user_id = case when $4 ~ '^[0-9]{1,18}$' then $4::bigint end)))
       and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)
       and ($9::uuid is null or g.grant_id < $9) and ($11::uuid[] is null or g.grant_id = any ($11))
@@ -69,11 +69,6 @@ std::vector<live_grant> read_grants(const pqxx::result& rows)
     return out;
 }
 
-std::optional<std::string> student_search_pattern(const live_filter& f)
-{
-    return f.student ? std::optional(person_search_pattern(*f.student)) : std::nullopt;
-}
-
 db::param timestamps_param(const std::vector<base::time_point>& all)
 {
     return db::timestamp_array({all.begin(), all.end()});
@@ -86,8 +81,8 @@ std::vector<live_grant> find_grants(
 {
     if (f.student)
         set_search_timeout(tx);
-    return read_grants(tx.exec(select_grants, f.visible_courses, f.course_id, f.lesson_id,
-        student_search_pattern(f), f.state, f.cause, f.from, f.to, before, limit, std::nullopt));
+    return read_grants(tx.exec(select_grants, f.visible_courses, f.course_id, f.lesson_id, f.student, f.state,
+        f.cause, f.from, f.to, before, limit, std::nullopt));
 }
 
 std::vector<live_grant> find_affected_grants(
@@ -109,9 +104,8 @@ std::vector<live_grant> find_affected_grants(
     const auto ids = db::column<base::uuid>(tx.exec(select_affected, which.ids, courses, lessons, students,
                                                 notified_users, notified_courses, notified_lessons),
         "grant_id");
-    return read_grants(
-        tx.exec(select_grants, f.visible_courses, f.course_id, f.lesson_id, student_search_pattern(f),
-            f.state, f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
+    return read_grants(tx.exec(select_grants, f.visible_courses, f.course_id, f.lesson_id, f.student, f.state,
+        f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
 }
 
 std::vector<latency_percentiles> load_unlock_latency(

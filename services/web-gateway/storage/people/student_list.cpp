@@ -22,7 +22,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
         u.stepik_user_id
       from accounts.students_in_scope($1, $2, $3) u
-      where ($4::text is null or accounts.user_search_text(u) ilike $4 collate "und-x-icu"
+      where ($4::text is null or accounts.search_matches(u.search_key, $4)
           or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
         and ($6::uuid is null or u.id < $6)
         and (not $7::boolean or exists (select from accounts.people_in_need p
@@ -163,7 +163,7 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
     std::optional<std::string> pattern;
     if (!filter.search.empty()) {
         set_search_timeout(tx);
-        pattern = person_search_pattern(filter.search);
+        pattern = filter.search;
     }
     std::vector<student_list_item> out;
     for (const auto& r : tx.exec(select_people, scope.everybody, courses, scope.creator, pattern,

@@ -28,7 +28,7 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
     from (select *, case when u.created_by <> $3 or accounts.creator_has_access(u) then u.created_by end as maker,
         not $1 and accounts.is_unconfirmed_match(u) as is_only_noted
       from accounts.students_in_scope($1, $2, $3) u
-      where ($4::text is null or accounts.user_search_text(u) ilike $4 collate "und-x-icu"
+      where ($4::text = '' or accounts.search_matches(u.search_key, $4)
           or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
         and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.waiting_stepik_id = $7))
         and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
@@ -119,11 +119,6 @@ student_record read_student(const pqxx::row& r)
     return out;
 }
 
-std::optional<std::string> search_pattern(const std::string& text)
-{
-    return text.empty() ? std::nullopt : std::optional(person_search_pattern(text));
-}
-
 } // namespace
 
 student_scope scope_of(const staff_member& who)
@@ -145,11 +140,10 @@ std::vector<student_record> search_students(
     const auto named = filter.email ? find_user_by_email(tx, *filter.email, scope) : std::nullopt;
     if (filter.email && !named)
         return out;
-    for (const auto& r :
-        tx.exec(select_matching, scope.everybody, scope.courses, scope.creator, search_pattern(filter.search),
-            input::parse_stepik_id(filter.search, input::stepik_entity::user).value,
-            named ? std::optional(named->id) : std::nullopt, filter.stepik_user_id, filter.before,
-            filter.limit))
+    for (const auto& r : tx.exec(select_matching, scope.everybody, scope.courses, scope.creator,
+             filter.search, input::parse_stepik_id(filter.search, input::stepik_entity::user).value,
+             named ? std::optional(named->id) : std::nullopt, filter.stepik_user_id, filter.before,
+             filter.limit))
         out.push_back(read_student(r));
     return out;
 }
@@ -158,8 +152,8 @@ std::optional<student_record> find_student_in_scope(
     db::transaction& tx, const student_scope& scope, const base::uuid& id)
 {
     constexpr auto any = std::nullopt;
-    const auto rows =
-        tx.exec(select_matching, scope.everybody, scope.courses, scope.creator, any, any, id, any, any, 1);
+    const auto rows = tx.exec(
+        select_matching, scope.everybody, scope.courses, scope.creator, std::string(), any, id, any, any, 1);
     return rows.empty() ? std::nullopt : std::optional(read_student(rows[0]));
 }
 
