@@ -25,6 +25,7 @@ create table tickets (
     request text not null default '' check (request in ('', 'asked', 'declined')), -- refund request
     asked_at timestamptz,
     held_since timestamptz not null default now(),
+    name_key text not null generated always as (accounts.search_key(holder_name)) stored,
     unique (order_id, kind_id, nth)
 );
 create index tickets_by_holder on tickets (holder_id);
