@@ -1,0 +1,252 @@
+// Who may use an audience, and who is in it.
+#include "coursegate/site/audience.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/request_error.hpp"
+#include "coursegate/slices/row_kinds.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::site {
+namespace {
+
+// Planned per call, so that the planner drops the other kinds.
+constexpr db::statement select_audience_courses{"site.select_audience_courses", R"(
+    select course_id, title, guarded_by from accounts.v_audiences
+    where kind = $1 and ($2::uuid is null or item_id = $2) and ($3::bigint is null or number = $3) order by course_id)",
+    false};
+
+constexpr db::statement select_audience_choices{"site.select_audience_choices", R"(
+    select coalesce(item_id::text, number::text, '') as subject, min(title) as title from accounts.v_audiences
+    where kind = $1 and ($2::bigint[] is null or guarded_by <@ $2)
+    group by 1 order by min(position), 2, 1 limit 200)",
+    false};
+
+constexpr db::statement select_audience_members{"site.select_audience_members",
+    "select user_id, coalesce(course_id, 0) as course_id from accounts.audience_members($1, $2, $3, $4, $5, $6)"};
+
+constexpr db::statement count_audience_members{"site.count_audience_members",
+    "select count(distinct user_id)::int as n from accounts.audience_members($1, $2, $3, $4, $5, $6)"};
+
+struct typed_subject
+{
+    std::optional<base::uuid> item_id{};
+    std::optional<std::int64_t> number{};
+};
+
+typed_subject subject_of(const audience_term& term)
+{
+    if (term.subject.empty())
+        return {};
+    const auto id = base::parse_uuid(term.subject);
+    return id ? typed_subject{id.value()} : typed_subject{{}, std::stoll(term.subject)};
+}
+
+pqxx::result exec_audience_part(
+    db::transaction& tx, const db::statement& s, const audience& a, const audience::part& part)
+{
+    const auto subject = subject_of(part.term);
+    return tx.exec(
+        s, part.term.kind, subject.item_id, subject.number, part.courses, a.is_whole_school, a.creator);
+}
+
+bool names_a_subject(const slices::row_kind& kind)
+{
+    return kind.title.find("{title}") != std::string::npos;
+}
+
+// Checks one filter against one visitor's rights.
+class audience_resolver
+{
+public:
+    audience_resolver(db::transaction& tx, const visitor& who, audience_use use)
+        : tx_(tx), who_(who), use_(use),
+          needed_(use == audience_use::download ? right::exports : right::students)
+    {}
+
+    std::optional<audience> resolve(audience_filter filter)
+    {
+        auto& terms = filter.terms;
+        if (std::ranges::all_of(terms, &audience_term::is_negated))
+            terms.insert(terms.begin(), {"contacts"});
+        // A term with a subject leads, because the message is about that subject's course.
+        std::ranges::stable_sort(terms, {}, [&](const audience_term& t) {
+            return t.is_negated ? 2 : names_a_subject(kind_of(t)) ? 0 : 1;
+        });
+        audience out;
+        for (const auto& term : terms) {
+            auto part = resolve_term(term, filter.course_id);
+            if (!part)
+                return std::nullopt;
+            out.parts.push_back(std::move(*part));
+        }
+        // Where a filter such as "not a guest" can't be applied, nobody is chosen.
+        std::erase_if(out.parts.front().courses, [&](std::int64_t course) {
+            return !holds(needed_, course) || std::ranges::any_of(out.parts, [&](const audience::part& p) {
+                return !names_a_subject(kind_of(p.term)) && !holds(kind_of(p.term).needs, course);
+            });
+        });
+        const auto may = rights_of(who_, needed_);
+        out.is_whole_school =
+            !filter.course_id && (use_ == audience_use::message ? may.changes_all : may.sees_all);
+        if (out.courses().empty() && !(out.is_whole_school && !names_a_subject(kind_of(terms.front()))))
+            return std::nullopt;
+        out.creator = filter.course_id ? "" : who_.name();
+        require(needed_, out.courses());
+        out.required = team_right_names(required_);
+        return out;
+    }
+
+private:
+    const slices::row_kind& kind_of(const audience_term& term) const
+    {
+        return kinds_.at(static_cast<std::size_t>(
+            std::ranges::find(kinds_, term.kind, &slices::row_kind::name) - kinds_.begin()));
+    }
+
+    bool holds(right needed, std::int64_t course) const
+    {
+        const auto may = rights_of(who_, needed);
+        return use_ == audience_use::message ? may.can_edit(course) : may.can_view(course);
+    }
+
+    void require(right needed, const std::vector<std::int64_t>& courses)
+    {
+        for (const auto course : courses)
+            required_[course].insert(needed);
+    }
+
+    std::optional<audience::part> resolve_term(const audience_term& term, std::optional<std::int64_t> only)
+    {
+        const auto& kind = kind_of(term);
+        const auto subject = names_a_subject(kind) ? subject_of(term) : typed_subject{};
+        // A chosen course does not hide the event or the product of another from a later term.
+        if (names_a_subject(kind) && has_first_term_)
+            only.reset();
+        has_first_term_ = true;
+        audience::part out{term};
+        for (const auto& r : tx_.exec(select_audience_courses, term.kind, subject.item_id, subject.number)) {
+            const auto course = db::get<std::int64_t>(r, "course_id");
+            const auto guards = db::get<std::vector<std::int64_t>>(r, "guarded_by");
+            if (only.value_or(course) != course ||
+                !std::ranges::all_of(guards, [&](auto c) { return holds(kind.needs, c); }))
+                continue;
+            if (out.courses.empty() || out.courses.back() != course)
+                out.courses.push_back(course);
+            out.title = db::get<std::string>(r, "title");
+            require(kind.needs, guards);
+        }
+        if (out.courses.empty() && (names_a_subject(kind) || !rights_of(who_, kind.needs).sees_all))
+            return std::nullopt;
+        return out;
+    }
+
+    db::transaction& tx_;
+    const visitor& who_;
+    const audience_use use_;
+    const right needed_;
+    const std::vector<slices::row_kind> kinds_ = slices::row_kinds("accounts.v_audiences");
+    team_rights required_;
+    bool has_first_term_ = false;
+};
+
+} // namespace
+
+std::optional<audience> find_audience(
+    db::transaction& tx, const visitor& who, const audience_filter& filter, audience_use use)
+{
+    return audience_resolver(tx, who, use).resolve(filter);
+}
+
+audience require_audience(
+    db::transaction& tx, const visitor& who, const audience_filter& filter, audience_use use)
+{
+    auto found = find_audience(tx, who, filter, use);
+    if (!found)
+        throw not_found("Audience not found.", "audience");
+    return std::move(*found);
+}
+
+// The terms are combined here: in one statement a wrong estimate for one of them could make all of it a nested loop.
+std::vector<audience_member> load_audience_members(db::transaction& tx, const audience& a)
+{
+    const auto load = [&](const audience::part& part) {
+        std::vector<audience_member> found;
+        for (const auto& r : exec_audience_part(tx, select_audience_members, a, part))
+            found.push_back({db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id")});
+        std::sort(found.begin(), found.end());
+        return found;
+    };
+    auto out = load(a.parts.front());
+    out.erase(std::unique(out.begin(), out.end()), out.end());
+    for (auto part = a.parts.begin() + 1; part != a.parts.end() && !out.empty(); ++part) {
+        const auto others = load(*part);
+        std::erase_if(out, [&](const audience_member& m) {
+            return std::ranges::binary_search(others, m.user_id, {}, &audience_member::user_id) ==
+                   part->term.is_negated;
+        });
+    }
+    return out;
+}
+
+std::vector<base::uuid> load_audience_ids(db::transaction& tx, const audience& a)
+{
+    std::vector<base::uuid> out;
+    for (const auto& m : load_audience_members(tx, a))
+        if (out.empty() || out.back() != m.user_id)
+            out.push_back(m.user_id);
+    return out;
+}
+
+int count_audience(db::transaction& tx, const audience& a)
+{
+    if (a.parts.size() > 1)
+        return static_cast<int>(load_audience_ids(tx, a).size());
+    return db::get<int>(exec_audience_part(tx, count_audience_members, a, a.parts.front())[0], "n");
+}
+
+std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& who)
+{
+    std::vector<audience::part> out;
+    for (const auto& kind : slices::row_kinds("accounts.v_audiences")) {
+        const auto may = rights_of(who, kind.needs);
+        if (!may.is_staff())
+            continue;
+        if (names_a_subject(kind))
+            for (const auto& r : tx.exec(select_audience_choices, kind.name, may.viewable_courses()))
+                out.push_back(
+                    {{kind.name, db::get<std::string>(r, "subject")}, db::get<std::string>(r, "title")});
+        else if (kind.title.find("{days}") == std::string::npos)
+            out.push_back({{kind.name}});
+        else
+            for (const auto* days : {"7", "30"})
+                out.push_back({{kind.name, days}});
+    }
+    return out;
+}
+
+nlohmann::json audience_actions(
+    db::transaction& tx, const visitor& who, std::string_view terms, std::optional<std::int64_t> course_id)
+{
+    return audience_actions(tx, who, {parse_audience_terms(terms, "audience"), course_id}, std::nullopt);
+}
+
+nlohmann::json audience_actions(
+    db::transaction& tx, const visitor& who, const audience_filter& filter, std::optional<int> count)
+{
+    const auto to_message = find_audience(tx, who, filter, audience_use::message);
+    const auto to_download = find_audience(tx, who, filter, audience_use::download);
+    if (!to_message && !to_download)
+        return nullptr;
+    const bool is_counted = count.has_value();
+    if (!is_counted)
+        count = count_audience(tx, to_message ? *to_message : *to_download);
+    if (*count == 0)
+        return nullptr;
+    return {{"query", to_query_string(filter)}, {"count", *count}, {"can_message", to_message.has_value()},
+        {"can_download", to_download.has_value()}, {"can_filter", to_message && !is_counted}};
+}
+
+} // namespace coursegate::site

@@ -1,0 +1,25 @@
+-- Buyers, people with unpaid orders, and waitlists as audiences. Each needs its right in all courses of the seller.
+
+create view v_audiences as
+    select a.kind, a.item_id, null::bigint as number, c.course_id,
+        array(select o.course_id from seller_courses o where o.seller_id = c.seller_id) as guarded_by, a.title, a.position
+    from (select 'buyers' as kind, seller_id as item_id, seller_id, name as title, 0 as position from sellers
+        union all select 'unpaid', seller_id, seller_id, name, 0 from sellers
+        union all select 'product_buyers', product_id, seller_id, concat_ws(': ', listed_title, title),
+            -extract(epoch from created_at) from products where state <> 'draft' and not is_restricted
+        union all select 'product_waitlist', product_id, seller_id, title, -extract(epoch from created_at) from products p
+            where listed_by is null and (places is not null or shares_places_with is not null
+                or exists (select from waiting w where w.product_id = p.product_id))) a
+    join seller_courses c using (seller_id);
+
+-- An order belongs to the first course of its contents. An order is unpaid until the person gets that product.
+create view v_audience_members as
+    select 'buyers' as kind, seller_id as item_id, (contents -> 0 ->> 'course_id')::bigint as course_id, user_id
+    from orders where state = 'paid' and given_by is null and total > 0
+    union all select 'product_buyers', product_id, (contents -> 0 ->> 'course_id')::bigint, user_id
+    from orders where state = 'paid' and given_by is null
+    union all select 'unpaid', seller_id, (contents -> 0 ->> 'course_id')::bigint, user_id
+    from orders o where state in ('open', 'expired') and not exists (select from orders p
+        where p.user_id = o.user_id and p.product_id = o.product_id and p.paid_at > o.created_at)
+    union all select 'product_waitlist', product_id, course_id, user_id
+    from waiting join product_contents using (product_id);
