@@ -1,6 +1,7 @@
 // The "Check-in" tab of a show, and its API. Each change is one transaction, and may be retried after a crash.
 #include "domain/check_in/scanner_link.hpp"
 #include "handlers/check_in/routes.hpp"
+#include "handlers/event_header.hpp"
 #include "storage/check_in/entrances.hpp"
 #include "storage/shows/show_queries.hpp"
 
@@ -55,8 +56,8 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
 {
     const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
     const auto report = load_check_in_report(tx, s.show_id, can_view_attendees(who, s));
-    nlohmann::json data{{"wide", true}, {"show_id", base::to_string(s.show_id)}, {"event", s.title},
-        {"tab", {{"doors", true}, {"live", s.has_studio()}, {"without_people", !can_view_attendees(who, s)}}},
+    nlohmann::json data{{"wide", true}, {"show_id", base::to_string(s.show_id)},
+        {"header", event_header_data(ctx, who, s, "check_in")},
         {"zone", site::format_time_zone(tr, s.time_zone, s.starts_at)},
         {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(who).can_edit(s.course_id)},
         {"is_without_tickets", s.is_for_course() && s.is_online},

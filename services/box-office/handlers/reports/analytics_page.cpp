@@ -1,4 +1,5 @@
 // The "Overview" tab (sales analytics) of a show, and its API.
+#include "handlers/event_header.hpp"
 #include "handlers/reports/routes.hpp"
 #include "handlers/shows/staff_status_summary.hpp"
 #include "storage/reports/analytics.hpp"
@@ -83,8 +84,7 @@ async::task<http::response> overview_page(const context& ctx, http::request& req
     const auto numbers = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
     auto data = overview_data(tr, s, numbers);
-    data["tab"] = {{"numbers", true}, {"live", s.has_studio()},
-        {"without_people", !site::rights_of(who, site::right::students).can_view(s.course_id)}};
+    data["header"] = event_header_data(ctx, who, s, "overview");
     data["status"] = show_status_data(ctx, who, s, status);
     data["from"] = source;
     if (!source.empty())

@@ -1,4 +1,5 @@
 // The "Attendees" tab of a show, its CSV export and its API.
+#include "handlers/event_header.hpp"
 #include "handlers/reports/routes.hpp"
 #include "storage/reports/attendees.hpp"
 #include "storage/shows/show_queries.hpp"
@@ -69,8 +70,8 @@ async::task<http::response> attendees_page(const context& ctx, http::request& re
         "?q=" + base::percent_encode(search.text) + (search.only_absent ? "&absent=true" : "");
     auto data = site::json_of(people.counts);
     data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"tab", {{"people", true}, {"live", s.has_studio()}}}, {"path", s.staff_path() + "/people"},
-        {"q", search.text}, {"only_absent", search.only_absent},
+        {"header", event_header_data(ctx, who, s, "attendees")}, {"tab", {{"live", s.has_studio()}}},
+        {"path", s.staff_path() + "/people"}, {"q", search.text}, {"only_absent", search.only_absent},
         {"has_begun", !s.is_cancelled() && s.starts_at <= tr.now()},
         {"has_tabs", site::rights_of(who, site::right::sales).can_view(s.course_id)},
         {"has_tickets", people.counts.tickets > 0}, {"has_absent_free", people.counts.absent_free > 0},

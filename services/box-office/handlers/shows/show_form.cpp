@@ -1,4 +1,5 @@
 // The form for creating and editing a show.
+#include "handlers/event_header.hpp"
 #include "handlers/shows/routes.hpp"
 #include "handlers/shows/show_form_values.hpp"
 #include "storage/shows/change_notifications.hpp"
@@ -73,7 +74,6 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
         {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
         {"where", {{entered.where, true}}}, {"is_for_course", entered.audience == "course"},
         {"chooses_course", f.courses.size() > 1}, {"has_spare_rows", filled < entered.kinds.size()},
-        {"tab", {{"edit", true}, {"live", f.stored && f.stored->has_studio()}}},
         {"heading", f.stored ? f.stored->title : tr.text(say("New event"))},
         {"poster", f.stored ? f.stored->poster_path() : std::string()}};
     data["has_kinds"] = !f.stored || f.stored->is_draft() || !f.stored->is_for_course();
@@ -133,8 +133,7 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
     data["error"] = error;
     data["has_lost_poster"] = fields.has_file;
     if (form.stored)
-        data["tab"]["without_people"] =
-            !site::rights_of(who, site::right::students).can_view(form.stored->course_id);
+        data["header"] = event_header_data(ctx, who, *form.stored, "edit");
     auto part = ctx.pages.render_content("event_form", data, reader_of(who));
     part.is_wide = true;
     if (sent) // marks the field; web-gateway does this only for forms without files

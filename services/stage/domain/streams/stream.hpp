@@ -31,6 +31,7 @@ struct stream
     std::string state = "waiting";
     std::optional<base::time_point> began_at{}; // when the stream first became live
     std::optional<base::time_point> ended_at{}; // set while the state is "over"
+    std::string place{};                        // the venue address; empty for an online show
 
     bool has_begun() const { return began_at.has_value(); }
     bool is_over() const { return state == "over"; }

@@ -1,5 +1,6 @@
 // A stream's Analytics tab, CSV export and API. They contain no names.
 #include "handlers/analytics/routes.hpp"
+#include "handlers/event_header.hpp"
 #include "storage/analytics/analytics.hpp"
 #include "storage/streams/streams.hpp"
 
@@ -149,8 +150,8 @@ async::task<http::response> stream_analytics_page(
     const site::page_translator tr(ctx.pages, who);
     const auto minutes = [&](std::int64_t seconds) { return tr.number((seconds + 30) / 60); };
     nlohmann::json data{{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"tab", {{"numbers", true}}}, {"studio", s.studio_path()}, {"zone", s.time_zone},
-        {"is_on", s.has_begun() && !s.is_over()},
+        {"header", event_header_data(ctx, who, s, "analytics")}, {"studio", s.studio_path()},
+        {"zone", s.time_zone}, {"is_on", s.has_begun() && !s.is_over()},
         {"has_people", site::rights_of(who, site::right::students).can_view(s.course_id)},
         {"admitted", tr.number(a.admitted)}, {"watched", tr.number(a.watched)}, {"peak", tr.number(n.peak)},
         {"viewers_now", tr.number(a.viewers_now)}, {"live_minutes", minutes(a.live_seconds)},

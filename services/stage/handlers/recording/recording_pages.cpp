@@ -1,4 +1,5 @@
 // The recording's page and API for the staff, and its status for viewers.
+#include "handlers/event_header.hpp"
 #include "handlers/playback_auth/routes.hpp"
 #include "handlers/recording/recording_worker.hpp"
 #include "handlers/recording/routes.hpp"
@@ -83,7 +84,7 @@ nlohmann::json recording_page_data(
         {"edits", rights_of(who).can_edit(s.course_id)}, {"disk", disk_space_view(tr, r)},
         {"length", format_recording_length(r.seconds)},
         {"megabytes", tr.number((r.bytes + 999'999) / 1'000'000)}, {"remarks", recording_warnings(tr, r)}};
-    data["tab"]["recording"] = true;
+    data["header"] = event_header_data(ctx, who, s, "recording");
     data["is"][r.state] = true;
     data["why"][r.problem.value_or("none")] = true;
     if (r.watched_until && *r.watched_until > tr.now())

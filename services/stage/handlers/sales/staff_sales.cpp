@@ -1,4 +1,5 @@
 // The studio's sales panel: offer buttons, the tip setting, and incoming orders.
+#include "handlers/event_header.hpp"
 #include "handlers/sales/routes.hpp"
 #include "storage/sales/offers.hpp"
 #include "storage/sales/tips.hpp"
@@ -46,7 +47,8 @@ async::task<http::response> render_sales_page(
     std::vector<std::string> scripts;
     auto read = [&](db::transaction& tx) {
         const auto s = stream_for_staff_view(tx, who, show_id);
-        nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title}};
+        nlohmann::json data{
+            {"show_id", base::to_string(show_id)}, {"header", event_header_data(ctx, who, s, "studio")}};
         scripts = {};
         add_sales_data(tx, ctx, s, who, data, scripts);
         data["sales"]["error"] = error;

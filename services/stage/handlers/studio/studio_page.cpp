@@ -1,6 +1,7 @@
 // The studio's page. Other features add their parts to it. Each action is one transaction, and may be sent again after
 // a crash.
 #include "handlers/chat/routes.hpp"
+#include "handlers/event_header.hpp"
 #include "handlers/player/routes.hpp"
 #include "handlers/recording/routes.hpp"
 #include "handlers/sales/routes.hpp"
@@ -61,8 +62,8 @@ async::task<http::response> render_studio_page(
         scripts = {ctx.pages.asset_path("live_studio.js")};
         const bool edits = rights_of(who).can_edit(s.course_id);
         nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title},
-            {"tab", {{"studio", true}}}, {"edits", edits}, {"studio", studio_status_data(tx, ctx, who, s)},
-            {"viewers_url", ctx.settings.site_url + s.viewer_page_path()}};
+            {"header", event_header_data(ctx, who, s, "studio")}, {"edits", edits},
+            {"studio", studio_status_data(tx, ctx, who, s)}};
         data["studio"]["error"] = error;
         if (edits && may_encoder_publish(s, base::now())) {
             data["studio"]["obs"] = {

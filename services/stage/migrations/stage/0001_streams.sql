@@ -108,11 +108,12 @@ create trigger record_state_change before update of state on streams
 -- A cancelled show is over at once, whatever its row says.
 create function live_shows() returns table (
     show_id uuid, number integer, course_id bigint, title text, starts_at timestamptz, ends_at timestamptz,
-    time_zone text, poster_path text, is_cancelled boolean, state text, began_at timestamptz, ended_at timestamptz)
+    time_zone text, poster_path text, is_cancelled boolean, state text, began_at timestamptz, ended_at timestamptz,
+    place text)
 language sql stable as $$
     select s.show_id, s.number, s.course_id, s.title, s.starts_at, s.ends_at, s.time_zone, s.poster_path,
         s.state = 'cancelled', case when s.state = 'cancelled' then 'over' else coalesce(t.state, 'waiting') end,
-        t.began_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.changed_at end)
+        t.began_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.changed_at end), s.place
     from tickets.v_shows s left join stage.streams t using (show_id) where s.is_live
 $$;
 

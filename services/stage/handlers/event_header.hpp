@@ -1,0 +1,14 @@
+// The title and the tabs that a stream's staff pages share with those of box-office.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+#include "handlers/context.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace coursegate::stage {
+
+// The value of `header` for box-office's event_header.part.html, which names the tabs.
+nlohmann::json event_header_data(const context& ctx, const visitor& who, const stream& s, const char* tab);
+
+} // namespace coursegate::stage
