@@ -27,7 +27,7 @@ async function announce(page, poster) {
   await page.locator('[aria-invalid]').fill('300');
   await page.getByLabel('Афиша').setInputFiles({ name: 'poster.png', mimeType: 'image/png', buffer: poster });
   await page.getByRole('button', { name: 'Объявить' }).click();
-  return new URL(await page.getByLabel('Ссылка для покупателей').first().inputValue()).pathname;
+  return new URL(await page.getByLabel('Ссылка на событие').first().inputValue()).pathname;
 }
 
 await inBrowser('shows', async ({ signedIn, inMiniApp, checkPage }) => {

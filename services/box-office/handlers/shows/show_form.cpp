@@ -1,8 +1,10 @@
 // The form for creating and editing a show.
+#include "domain/shows/weekly_repeat.hpp"
 #include "handlers/event_header.hpp"
 #include "handlers/shows/routes.hpp"
 #include "handlers/shows/show_form_values.hpp"
 #include "storage/shows/change_notifications.hpp"
+#include "storage/shows/public_listing.hpp"
 #include "storage/shows/sales_and_setup_status.hpp"
 
 #include "coursegate/site/course_titles.hpp"
@@ -12,6 +14,7 @@
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/time_input.hpp"
+#include "coursegate/site/validation.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
 
 #include <nlohmann/json.hpp>
@@ -33,6 +36,7 @@ struct show_form
     std::vector<site::course_title> courses{};
     std::int64_t recipient_count = 0;
     bool was_submitted = false; // `values` holds the submitted form
+    std::string poster_path{};
 };
 
 show_form_values default_form_values(
@@ -57,6 +61,24 @@ void apply_webinar_defaults(show_form_values& entered)
     entered.where = "stream";
     entered.starts_at = site::to_time_input(base::now() + std::chrono::minutes(15), entered.time_zone).local;
     entered.kinds.front().amount = "0";
+    entered.opens_studio = "yes";
+}
+
+show_form_values duplicate_form_values(db::transaction& tx, const show& original)
+{
+    auto out = to_form_values(original, list_ticket_types(tx, original.show_id));
+    out.version = "0";
+    out.copy_of = base::to_string(original.show_id);
+    out.starts_at = next_weekly_start(out.starts_at, site::to_time_input(base::now(), out.time_zone).local);
+    out.repeat.clear();
+    for (auto& k : out.kinds)
+        k.kind_id.clear();
+    return out;
+}
+
+show load_original(db::transaction& tx, const visitor& who, const std::string& show_id)
+{
+    return load_viewable_show(tx, who, site::validate_uuid(show_id, "copy_of"));
 }
 
 nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
@@ -74,8 +96,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
         {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
         {"where", {{entered.where, true}}}, {"is_for_course", entered.audience == "course"},
         {"chooses_course", f.courses.size() > 1}, {"has_spare_rows", filled < entered.kinds.size()},
-        {"heading", f.stored ? f.stored->title : tr.text(say("New event"))},
-        {"poster", f.stored ? f.stored->poster_path() : std::string()}};
+        {"heading", f.stored ? f.stored->title : tr.text(say("New event"))}, {"poster", f.poster_path}};
     data["has_kinds"] = !f.stored || f.stored->is_draft() || !f.stored->is_for_course();
     for (std::size_t row = 0; row < entered.kinds.size(); ++row) {
         auto one = site::json_of(entered.kinds[row]);
@@ -112,12 +133,19 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
             f.stored = load_viewable_show(tx, who, show_id);
             f.values = to_form_values(*f.stored, list_ticket_types(tx, show_id));
             f.recipient_count = count_people_to_notify(tx, show_id);
+            f.poster_path = f.stored->poster_path();
         }
         else {
             f.courses = site::course_titles(tx, site::rights_of(who).editable_courses());
             f.values = default_form_values(tx, tr, who, f.courses.empty() ? 0 : f.courses.front().course_id);
             if (request.query.get("where") == "stream" && slices::is_enabled("stage"))
                 apply_webinar_defaults(f.values);
+            if (const auto id = sent ? sent->copy_of : request.query.get("copy_of").value_or(""); !id.empty())
+            {
+                const auto original = load_original(tx, who, id);
+                f.values = duplicate_form_values(tx, original);
+                f.poster_path = original.poster_path();
+            }
         }
         return f;
     };
@@ -190,10 +218,13 @@ async::task<http::response> handle_save_show(const context& ctx, http::request& 
         auto save = [&](db::transaction& tx) {
             const auto stored = find_show(tx, show_id);
             const bool is_draft = form.content("announce").empty() && (!stored || stored->is_draft());
+            if (!stored && !desired.poster && !entered.copy_of.empty())
+                if (const auto original = load_original(tx, who, entered.copy_of); original.poster_id)
+                    desired.poster = find_poster(tx, original.show_id, *original.poster_id);
             desired.details.state = is_draft ? "draft" : "announced";
             try {
                 const auto s = save_show(tx, who, by, desired);
-                streams_soon = s.has_studio() && s.is_online && !form.content("announce").empty() &&
+                streams_soon = s.has_studio() && s.is_online && !entered.opens_studio.empty() &&
                                s.starts_at < base::now() + std::chrono::hours(1);
             }
             catch (const site::request_error& rejection) {

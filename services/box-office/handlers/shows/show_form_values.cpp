@@ -56,6 +56,8 @@ show_form_values to_form_values(const site::multipart& form)
     show_form_values out{text("version"), text("course_id"), text("title"), text("about"), text("starts_at"),
         text("repeat"), text("time_zone"), text("minutes"), text("where"), text("place"), text("join_url"),
         text("places"), text("audience"), text("currency"), text("recording_days"), text("host")};
+    out.copy_of = text("copy_of");
+    out.opens_studio = text("opens_studio");
     for (std::size_t row = 0; row < max_ticket_types && has(ticket_type_input_name(row, "title")); ++row)
         out.kinds.push_back(
             {text(ticket_type_input_name(row, "kind_id")), text(ticket_type_input_name(row, "title")),
@@ -116,7 +118,9 @@ show_input parse_show_form(const show_form_values& entered, std::vector<std::siz
         const auto currency = base::parse_currency(entered.currency);
         if (!currency)
             throw site::invalid("currency", "Unsupported currency.");
-        if (base::trimmed(t.amount).empty())
+        const bool is_free_webinar =
+            entered.where == "stream" && t.kind_id.empty() && base::trimmed(t.amount).empty();
+        if (base::trimmed(t.amount).empty() && !is_free_webinar)
             throw site::validation_error(
                 ticket_type_input_name(row, "amount"), say("Enter a price, or 0 for a free ticket."));
         ticket_type k;
@@ -124,8 +128,9 @@ show_input parse_show_form(const show_form_values& entered, std::vector<std::siz
             k.kind_id = site::validate_uuid(t.kind_id, ticket_type_input_name(row, "kind_id"));
         k.title = t.title;
         k.currency = entered.currency;
-        k.amount =
-            site::parse_money_input(t.amount, *currency, ticket_type_input_name(row, "amount")).amount.parts;
+        if (!is_free_webinar)
+            k.amount = site::parse_money_input(t.amount, *currency, ticket_type_input_name(row, "amount"))
+                           .amount.parts;
         k.places = parse_capacity(t.places, ticket_type_input_name(row, "places"));
         if (!t.admits_to.empty())
             k.admits_to = t.admits_to;

@@ -32,12 +32,14 @@ struct show_form_values
     std::string place, join_url, places, audience, currency, recording_days;
     std::string host{};
     std::vector<ticket_type_form_values> kinds{};
+    std::string copy_of{};      // the show whose poster a duplicate gets
+    std::string opens_studio{}; // not empty: the author came by "New webinar", and is about to stream
 
     site::time_input start() const { return {starts_at, time_zone, repeat}; }
 };
 BOOST_DESCRIBE_STRUCT(show_form_values, (),
     (version, course_id, title, about, starts_at, repeat, time_zone, minutes, where, place, join_url, places,
-        audience, currency, recording_days, host, kinds))
+        audience, currency, recording_days, host, kinds, copy_of, opens_studio))
 
 // An input that was not sent is empty.
 show_form_values to_form_values(const site::multipart& form);

@@ -164,7 +164,7 @@ nlohmann::json show_status_data(
         {"when", tr.format_event_time(s.starts_at, s.zone())}, {"place", s.place}, {"is_draft", s.is_draft()},
         {"has_studio", s.has_studio()}, {"is_cancelled", s.is_cancelled()}, {"link", ctx.site_url + s.path()},
         {"is_open", s.state == "announced" && !s.is_over(tr.now())}, {"sold", tr.number(status.sold)},
-        {"is_free", status.is_free},
+        {"is_free", status.is_free}, {"may_edit", site::rights_of(who).can_edit(s.course_id)},
         {"sold_label", status.is_free ? tr.plural(say("registration"), say("registrations"), status.sold)
                                       : tr.plural(say("ticket sold"), say("tickets sold"), status.sold)},
         // For a hybrid show, `sold` includes stream-only tickets, which take no seat.
