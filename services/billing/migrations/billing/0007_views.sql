@@ -81,7 +81,7 @@ create view v_orderers as
 -- seller issues manually as done, so they stay for three days.
 create view v_today as
     select kind, array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
-           currency, amount
+           currency, amount, null::text as title, null::text as time_zone, false as is_at_venue
     from (select 'sales' as kind, seller_id, paid_at as since, '/admin/sales/orders?seller=' || seller_id as path, currency,
                  total as amount
           from orders where state = 'paid' and paid_at > now() - interval '25 hours' and given_by is null and total > 0

@@ -81,11 +81,16 @@ create function is_visible_to(s shows, person uuid) returns boolean language sql
         or exists (select from tickets.tickets t where t.holder_id = person and t.show_id = s.show_id))
 $$;
 
+-- Once an online show is on air or overdue, stage reports it, and it is over when its stream is.
 create view shows_today as
-    select 'show_soon' as kind, array[course_id] as courses, starts_at as since, '/admin/events/' || show_id as path,
-        null::text as currency, null::bigint as amount
-    from shows where state = 'announced' and ends_at > now() and starts_at < now() + interval '24 hours'
-    union all select 'show_unrefunded', array[s.course_id], s.changed_at, '/admin/events/' || s.show_id || '/cancel', null, null
+    select case when starts_at > now() then 'show_soon' else 'show_running' end as kind, array[course_id] as courses,
+        starts_at as since, '/admin/events/' || show_id as path, null::text as currency, null::bigint as amount, title,
+        time_zone, not is_online as is_at_venue
+    from shows s where state = 'announced' and ends_at > now() and starts_at < now() + interval '24 hours'
+        and not (is_online and is_live and (starts_at <= now() or exists (
+            select from tickets.v_streams t where t.show_id = s.show_id and coalesce(t.began_at, t.ended_at) is not null)))
+    union all select 'show_unrefunded', array[s.course_id], s.changed_at, '/admin/events/' || s.show_id || '/cancel', null, null,
+        null, null, false
     from shows s where s.state = 'cancelled' and exists (select from tickets t join kinds k using (kind_id)
         where t.show_id = s.show_id and t.state = 'valid' and k.amount > 0);
 
@@ -166,3 +171,10 @@ create view v_used_goods as
         or s.is_live and watched_at(t) is not null)
     union all select b.order_id, k.kind_id from kinds k cross join buyers_of_item(k.kind_id) b
     where k.season is not null and is_season_used(k.kind_id, b.user_id, b.since, b.until);
+
+-- The ticket types that staff can give to a guest now. `places_left` is null without a limit.
+create view v_guest_ticket_types as
+    select s.show_id, s.course_id, s.title as show_title, k.kind_id, k.number, k.title,
+        (select l.places_left from billing.v_places_left l where l.product_id = k.kind_id) as places_left
+    from shows s join kinds k using (show_id)
+    where s.state = 'announced' and s.ends_at > now() and k.is_on and not k.is_pass;

@@ -12,7 +12,7 @@ create view v_faults as
     select * from tickets_faults;
 
 create view v_today as
-    select * from tickets_today
+    select *, null::text as title, null::text as time_zone, false as is_at_venue from tickets_today
     union all select * from shows_today;
 
 -- Keeps a school's history out of the home page's query. The extra week is for a stream that ends late.

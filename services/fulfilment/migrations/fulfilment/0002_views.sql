@@ -33,7 +33,8 @@ create view v_used_units as
 
 create view v_today as
     select 'homework' as kind, array[p.course_id] as courses, t.created_at as since,
-           '/admin/work/tasks/' || t.task_id as path, null::text as currency, null::bigint as amount
+           '/admin/work/tasks/' || t.task_id as path, null::text as currency, null::bigint as amount,
+           null::text as title, null::text as time_zone, false as is_at_venue
     from tasks t join packages p using (package_id) where t.state = 'waiting';
 
 -- For the lesson page. `is_used_today`: the day's units are used up. Only /work shows rarer reasons for having none.

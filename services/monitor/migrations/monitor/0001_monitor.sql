@@ -89,7 +89,7 @@ create view v_entitlements as
 -- An outage concerns every author, so Today shows it.
 create view v_today as
     select 'outages' as kind, null::bigint[] as courses, began_at as since, '/admin/trouble' as path,
-           null::text as currency, null::bigint as amount
+           null::text as currency, null::bigint as amount, null::text as title, null::text as time_zone, false as is_at_venue
     from outages where ended_at is null;
 
 -- The canary student gets no certificate and is on no leaderboard.

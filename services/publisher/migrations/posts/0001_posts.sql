@@ -97,11 +97,11 @@ create view post_statuses as
 
 -- A draft with a channel waits from a day before its time until a week after it.
 create view editor_today as
-    select 'post_draft' as kind, array[course_id] as courses, least(send_at, now()) as since,
+    select 'post_draft' as kind, array[course_id] as courses, send_at as since,
         '/admin/posts/' || post_id as path, null::text as currency, null::bigint as amount
     from posts p where state = 'draft' and send_at between now() - interval '7 days' and now() + interval '24 hours'
         and exists (select from placements l where l.post_id = p.post_id)
-    union all select 'post_held', array[course_id], least(send_at, now()), '/admin/posts/' || post_id, null, null
+    union all select 'post_held', array[course_id], send_at, '/admin/posts/' || post_id, null, null
     from posts where state = 'held';
 
 -- Each copy of a post copies its image, so one author could fill the disk. The posts with the earliest times lose

@@ -8,5 +8,5 @@ create view v_faults as
     union all select * from sending_faults;
 
 create view v_today as
-    select * from editor_today
-    union all select * from sending_today;
+    select *, null::text as title, null::text as time_zone, false as is_at_venue
+    from (select * from editor_today union all select * from sending_today) t;

@@ -54,5 +54,5 @@ create view v_faults as
     select * from certificates_faults;
 
 create view v_today as
-    select * from certificates_today
-    union all select * from gifts_today;
+    select *, null::text as title, null::text as time_zone, false as is_at_venue
+    from (select * from certificates_today union all select * from gifts_today) t;

@@ -232,11 +232,10 @@ create view studio_faults as
     where greatest(answered_at, changed_at) < now() - interval '1 minute' group by course_id;
 
 create view studio_today as
-    select 'stream_soon' as kind, array[course_id] as courses, starts_at as since,
-        '/admin/events/' || show_id || '/live' as path, null::text as currency, null::bigint as amount
-    from current_streams() where state in ('waiting', 'rehearsal')
-    union all select 'stream_running', array[course_id], starts_at, '/admin/events/' || show_id || '/live', null, null
-    from current_streams() where state in ('live', 'away');
+    select case when c.state in ('live', 'away') then 'stream_running' else 'stream_soon' end as kind,
+        array[c.course_id] as courses, c.starts_at as since, '/admin/events/' || show_id || '/live' as path,
+        null::text as currency, null::bigint as amount, s.title, s.time_zone, not s.is_online as is_at_venue
+    from current_streams() c join tickets.v_shows s using (show_id);
 
 create function end_ingest_session(the_take uuid, why text) returns text language sql as $$
     update stage.takes set outcome = coalesce(outcome, why) where take_id = the_take;

@@ -47,6 +47,19 @@ std::string headline_of(const page_translator& tr, const daily_activity& today, 
     return tr.text(say("Today {what}"), {{"what", what}});
 }
 
+// When the earliest of a line's `n` rows began to wait, or when it is scheduled.
+std::string describe_earliest(const page_translator& tr, const agenda_item& first, std::int64_t n)
+{
+    // The database's clock may be slightly ahead.
+    const bool is_upcoming = first.since > tr.now() + std::chrono::seconds(5);
+    if (!is_upcoming && first.title.empty())
+        return n > 1 ? tr.text(say("Oldest: {when}"), {{"when", tr.time_ago(first.since)}})
+                     : tr.time_ago(first.since);
+    const auto what = (first.title.empty() ? "" : first.title + " · ") +
+                      tr.format_event_time(first.since, {first.time_zone, first.is_at_venue});
+    return is_upcoming && n > 1 ? tr.text(say("Up next: {what}"), {{"what", what}}) : what;
+}
+
 // Collects the lines for one reader, in the order of the calls.
 struct agenda_writer
 {
@@ -93,9 +106,7 @@ struct agenda_writer
         std::string total;
         for (const auto& [currency, parts] : sums)
             total += (total.empty() ? "" : " + ") + base::format_money({parts, currency}, tr.language());
-        auto facts = line.is_news ? std::string() : tr.time_ago(oldest->since);
-        if (!line.is_news && n > 1)
-            facts = tr.text(say("Oldest: {when}"), {{"when", facts}});
+        const auto facts = line.is_news ? std::string() : describe_earliest(tr, *oldest, n);
         lines.push_back({line.kind, tr.plural(line.says.front(), line.says.back(), n, {{"total", total}}),
             facts, {{tr.text(line.link), oldest->path}}, line.is_news});
     }

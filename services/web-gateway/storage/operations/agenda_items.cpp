@@ -6,7 +6,8 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(agenda_item, (), (kind, courses, n, since, path, currency, amount))
+BOOST_DESCRIBE_STRUCT(
+    agenda_item, (), (kind, courses, n, since, path, currency, amount, title, time_zone, is_at_venue))
 
 namespace {
 
@@ -14,6 +15,9 @@ namespace {
 constexpr db::statement select_agenda_items{"accounts.rows_of_today", R"(
     select kind, courses, count(*) as n, coalesce(min(since), now()) as since,
       coalesce((array_agg(path order by since))[1], '') as path,
+      coalesce((array_agg(title order by since))[1], '') as title,
+      coalesce((array_agg(time_zone order by since))[1], 'UTC') as time_zone,
+      coalesce((array_agg(is_at_venue order by since))[1], false) as is_at_venue,
       coalesce(currency, '') as currency, coalesce(sum(amount), 0)::bigint as amount
     from accounts.v_today t
     where kind = any ($1::text[]) and (kind <> all ($2::text[]) or since >= $3)

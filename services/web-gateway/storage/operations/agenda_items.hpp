@@ -22,6 +22,10 @@ struct agenda_item
     std::string path;         // of the oldest row
     std::string currency;     // empty: no money
     std::int64_t amount = 0;  // in minor currency units
+    // Of the oldest row, if it is an event.
+    std::string title{};
+    std::string time_zone{};
+    bool is_at_venue = false;
 
     // Whether the reader sees all of the courses. `to_change`: the reader must be allowed to change them.
     bool is_visible_to(const site::staff_rights& may, bool to_change) const;
