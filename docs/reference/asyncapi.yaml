@@ -176,6 +176,24 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/stars_refund_wanted.v1.schema.json'}
+  name_entered.v1:
+    description: >-
+      A user whose account has no name entered one in a form. web-gateway saves it to the account.
+    x-published-by: [billing]
+    x-read-by:
+      - {service: web-gateway, queue: web-gateway.finds}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_name_entered
+      message:
+        name: name_entered
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../../proto-schemas/events/name_entered.v1.schema.json'}
   grant_issued.v1:
     description: >-
       Boomstream confirmed a grant, and the lesson's videos are unlocked. Emitted once per grant.
@@ -974,3 +992,21 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/takeover_requested.v1.schema.json'}
+  free_order_requested.v1:
+    description: >-
+      Staff added a guest, and billing gives that person the product.
+    x-published-by: [web-gateway]
+    x-read-by:
+      - {service: billing, queue: billing.listings}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_free_order_requested
+      message:
+        name: free_order_requested
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../../proto-schemas/events/free_order_requested.v1.schema.json'}

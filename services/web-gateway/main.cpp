@@ -13,6 +13,7 @@
 #include "handlers/operations/dead_letters.hpp"
 #include "handlers/operations/on_audit_noted.hpp"
 #include "handlers/people/on_stepik_account_found.hpp"
+#include "handlers/profile/on_name_entered.hpp"
 #include "handlers/proxy/reverse_proxy.hpp"
 #include "handlers/proxy/upstream_client.hpp"
 #include "handlers/sign_in/account_emails.hpp"
@@ -57,6 +58,8 @@ try {
         "web-gateway.audit", "web_gateway.on_audit_noted", on_audit_noted{db});
     subscriptions.on<events::stepik_account_found>(
         "web-gateway.finds", "web_gateway.on_stepik_account_found", on_stepik_account_found{db});
+    subscriptions.on<events::name_entered>(
+        "web-gateway.finds", "web_gateway.on_name_entered", on_name_entered{db});
 
     environment_course from_environment{db, keys, cfg.environment_course};
     http::client web{daemon.executor()};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "storage/entitlements.hpp"
+#include "storage/guest_orders.hpp"
 #include "storage/listing_product_sync.hpp"
 #include "storage/returned_item_refunds.hpp"
 
@@ -10,6 +11,7 @@
 #include "coursegate/events/goods_returned.hpp"
 #include "coursegate/events/listings_changed.hpp"
 #include "coursegate/events/subscriptions.hpp"
+#include "coursegate/site/request_error.hpp"
 
 namespace coursegate::billing {
 
@@ -58,6 +60,27 @@ struct on_listings_changed
     {
         auto body = [&](db::transaction& tx) { sync_listings(tx, e.course_id); };
         co_await db.transact(body);
+        co_return events::verdict::ack();
+    }
+};
+
+// After a crash before COMMIT the event is redelivered; after COMMIT a redelivery finds the order.
+struct on_free_order_requested
+{
+    db::pool& db;
+
+    async::task<events::verdict> operator()(
+        const events::free_order_requested& e, events::message_context&) const
+    {
+        auto give = [&](db::transaction& tx) { create_guest_order(tx, e); };
+        try {
+            co_await db.transact(give);
+            co_return events::verdict::ack();
+        }
+        catch (const site::request_error&) { // a retry would be refused, too
+        }
+        auto notify = [&](db::transaction& tx) { notify_guest_order_failed(tx, e); };
+        co_await db.transact(notify);
         co_return events::verdict::ack();
     }
 };

@@ -12,4 +12,10 @@ std::string generate_link_secret();
 // Returns the hash under which a link is stored and looked up.
 std::string link_lookup_key(std::string_view secret);
 
+// The page on which the recipient accepts a transfer.
+inline std::string transfer_link_path(std::string_view secret)
+{
+    return "/take-ticket/" + std::string(secret);
+}
+
 } // namespace coursegate::box_office

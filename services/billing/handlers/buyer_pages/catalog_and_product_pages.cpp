@@ -514,10 +514,13 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["email"] = email;
     // An empty field above the button looks required, so it stays folded where no payment method needs it.
     const auto mails_receipt = [](const auto& method) { return provider_needs_email(method.provider); };
-    data["email_first"] =
-        (email.empty() && std::ranges::any_of(v.payment_options, mails_receipt)) || !entered.error.empty();
+    data["email_first"] = (email.empty() && std::ranges::any_of(v.payment_options, mails_receipt)) ||
+                          (!entered.error.empty() && who.refused_field != "full_name");
     data["code"] = v.has_code ? normalize_promo_code(entered.code) : entered.code;
     data["error"] = entered.error;
+    // The organizer finds attendees by name, and an account that signed in by email has none.
+    data["asks_name"] = v.what.happens_at && who.first_name.empty() && who.last_name.empty();
+    data["full_name"] = entered.full_name.value_or("");
     data["wants_offers"] = entered.wants_offers;
     if (v.refusal && !v.is_owned) // else the page says so anyway
         data[is_promo_code_error(*v.refusal) ? "code_error" : "error"] = order_error_text(tr, *v.refusal);

@@ -44,6 +44,7 @@ struct checkout_fields
     std::string amount{};   // as entered; only a product with a custom amount reads it
     std::string currency{}; // of `amount`: "RUB"
     bool is_box_only = false;
+    std::optional<std::string> full_name{}; // nothing: the form did not ask for it
 };
 // Reads ?code=, ?way=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws `request_error` naming "lesson"
 // or "quantity".

@@ -9,11 +9,14 @@
 #include "handlers/buyer_pages/other_currency_options.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
 #include "storage/landing_page_content.hpp"
+#include "storage/order_sql_helpers.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/seat_inventory.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/events/name_entered.hpp"
+#include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
@@ -56,6 +59,16 @@ order_input build_order_input(const visitor& who, const base::uuid& product_id,
     if (!entered.email->empty() || provider_needs_email(chosen.provider))
         out.email = site::validate_email(*entered.email, "email");
     return out;
+}
+
+// web-gateway saves the name to the account. Throws `request_error` naming "full_name".
+void save_attendee_name(db::transaction& tx, const visitor& who, const std::string& typed, bool is_required)
+{
+    const events::name_entered e{who.user_id, validate_form_line(typed, "full_name", 100)};
+    if (!e.name.empty())
+        outbox::add(tx, service, e);
+    else if (is_required)
+        throw validation_error("full_name", texts::say("Enter your name."));
 }
 
 // Runs no query: in a rush most buyers get this page, and the product's page takes a dozen queries.
@@ -144,6 +157,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     entered.email = f.text_or("email", "");
     entered.code = f.text_or("code", "");
     entered.wants_offers = f.text_or("wants_offers", "") == "on";
+    entered.full_name = f.text_if_sent("full_name");
     entered.lesson_id = site::validate_number(
         f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
     entered.quantity = static_cast<int>(
@@ -180,6 +194,8 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         if (opens && *opens != to_string(placed.order.opens)) // the rollback takes the order back
             throw validation_error("opens",
                 texts::say("The seller has changed how videos unlock. Review the new terms before you buy."));
+        if (entered.full_name)
+            save_attendee_name(tx, who, *entered.full_name, placed.order.is_free());
         if (entered.lesson_id != 0)
             record_referring_lesson(tx, params.order_id, entered.lesson_id);
         if (entered.wants_offers)

@@ -22,6 +22,15 @@ struct ticket_delivery
     std::int64_t order_number = 0;
     base::money total{};
     bool is_gift = false;
+    bool has_other_account =
+        false; // staff created the recipient for an address that another account had first
+
+    // The guest will sign in to that other account, and needs the ticket there to watch.
+    bool needs_claim_link() const
+    {
+        return is_gift && has_other_account && occasion == "made" && tickets.front().may_watch &&
+               admits_recipient(tickets.front());
+    }
 
     // A ticket may have been transferred or returned since it was queued.
     bool admits_recipient(const ticket& t) const

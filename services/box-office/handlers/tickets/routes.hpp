@@ -23,10 +23,4 @@ std::vector<site::inner_route> ticket_api_routes(const context& ctx);
 // nothing to do. The sweep has a transaction for each order, so an order that fails does not hold up the others.
 void start_ticket_reconciliation(runtime::slice_daemon& daemon);
 
-// The page on which the recipient accepts a transfer.
-inline std::string transfer_link_path(std::string_view secret)
-{
-    return "/take-ticket/" + std::string(secret);
-}
-
 } // namespace coursegate::box_office

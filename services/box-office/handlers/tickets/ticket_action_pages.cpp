@@ -1,4 +1,5 @@
 // The pages for transferring a ticket, accepting a transfer, setting the attendee name and returning a ticket.
+#include "domain/link_secret.hpp"
 #include "domain/tickets/transfer_rules.hpp"
 #include "handlers/tickets/routes.hpp"
 #include "handlers/wallet/wallet_routes.hpp"

@@ -1,4 +1,5 @@
 // The API for ticket actions (transfer, attendee name, return) and for signing key rotation.
+#include "domain/link_secret.hpp"
 #include "handlers/tickets/routes.hpp"
 #include "storage/tickets/returns.hpp"
 #include "storage/tickets/transfers.hpp"

@@ -1,9 +1,10 @@
 // Sends tickets to their holders with everything that is needed at the entrance.
+#include "domain/link_secret.hpp"
 #include "domain/tickets/ticket_notifications.hpp"
 #include "handlers/wallet/wallet_routes.hpp"
 #include "storage/shows/show_queries.hpp"
 #include "storage/tickets/deliveries.hpp"
-#include "storage/tickets/tickets.hpp"
+#include "storage/tickets/transfers.hpp"
 
 #include "coursegate/events/attachment.hpp"
 
@@ -14,6 +15,8 @@ struct delivery_draft
 {
     std::optional<events::notice_wanted> notification{};
     std::map<std::string, std::function<std::string()>> files{}; // by name; each function renders its file
+    base::uuid claimed_ticket_id{};
+    std::string claim_secret{}; // empty: the notification has no claim link
 };
 
 delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std::string& fact)
@@ -24,6 +27,11 @@ delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std
     const texts::localizer tr(ctx.pages.translations(), d->locale);
     const auto s = find_show(tx, d->tickets.front().show_id).value();
     delivery_draft out{delivery_notification(*d, s, tr)};
+    if (d->needs_claim_link()) {
+        out.claimed_ticket_id = d->tickets.front().ticket_id;
+        out.claim_secret = generate_link_secret();
+        out.notification->set_link(transfer_link_path(out.claim_secret), texts::say("Accept ticket"));
+    }
     auto held = d->tickets;
     std::erase_if(held, [&](const ticket& t) { return !d->admits_recipient(t); });
     out.notification->qr_codes = ticket_qr_codes(tx, ctx.keys, held);
@@ -55,7 +63,10 @@ async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx)
         if (bytes <= events::max_attachment_bytes) // the page behind each QR code offers its PDF, too
             draft.notification->attachments[name] = events::encrypt_attachment(ctx.keys, file);
     }
-    auto finish = [&](db::transaction& tx) { finish_delivery(tx, *fact, draft.notification); };
+    auto finish = [&](db::transaction& tx) {
+        if (finish_delivery(tx, *fact, draft.notification) && !draft.claim_secret.empty())
+            store_claim_link(tx, draft.claimed_ticket_id, draft.claim_secret);
+    };
     co_await ctx.db.transact(finish);
     co_return std::chrono::seconds(0);
 }

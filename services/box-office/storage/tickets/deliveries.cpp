@@ -6,7 +6,7 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(ticket_delivery, (), (fact, occasion, recipient_id, has_email))
+BOOST_DESCRIBE_STRUCT(ticket_delivery, (), (fact, occasion, recipient_id, has_email, has_other_account))
 
 namespace {
 
@@ -20,6 +20,7 @@ constexpr db::statement requeue_first_delivery{"tickets.requeue_first_delivery",
 // The tickets may not yet have followed a merge of accounts.
 constexpr db::statement select_delivery{"tickets.select_delivery", R"(
     select d.fact, d.occasion, s.user_id as recipient_id, s.locale, s.time_zone, s.email <> '' as has_email,
+      exists (select from accounts.v_emails e where e.user_id = s.user_id and e.shares_email) as has_other_account,
       array(select ticket_id from tickets.tickets where ticket_id = any (d.ticket_ids) order by nth) as ticket_ids, r.owner_id
     from tickets.deliveries d join tickets.tickets t on t.ticket_id = d.ticket_ids[1]
     cross join lateral (select case d.occasion when 'made' then t.buyer_id else t.holder_id end as owner_id) r
@@ -71,11 +72,13 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
     return out;
 }
 
-void finish_delivery(
+bool finish_delivery(
     db::transaction& tx, const std::string& fact, const std::optional<events::notice_wanted>& notification)
 {
-    if (tx.exec(delete_delivery, fact).affected_rows() > 0 && notification)
-        outbox::add(tx, "box-office", *notification);
+    if (tx.exec(delete_delivery, fact).affected_rows() == 0 || !notification)
+        return false;
+    outbox::add(tx, "box-office", *notification);
+    return true;
 }
 
 } // namespace coursegate::box_office

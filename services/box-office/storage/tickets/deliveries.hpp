@@ -27,7 +27,8 @@ std::optional<std::string> take_next_delivery(db::transaction& tx);
 std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::string& fact);
 
 // Publishes the notification, if any, unless another instance has finished the delivery first.
-void finish_delivery(
+// Returns whether this call queued the notification.
+bool finish_delivery(
     db::transaction& tx, const std::string& fact, const std::optional<events::notice_wanted>& notification);
 
 } // namespace coursegate::box_office

@@ -16,12 +16,15 @@ namespace {
 constexpr db::statement update_transfer_link{"tickets.set_offer",
     "update tickets.tickets set offer_hash = $2, offered_at = now() where ticket_id = $1"};
 
+constexpr db::statement update_claim_link{"tickets.set_claim_link", R"(
+    update tickets.tickets set offer_hash = $2, offered_at = null where ticket_id = $1 and holder_id = buyer_id)"};
+
 constexpr db::statement lock_offered_ticket{
     "tickets.lock_offer", "select from tickets.tickets where offer_hash = $1 for update"};
 
 constexpr db::statement select_offered_ticket{"tickets.find_offer", R"(
     select f.* from tickets.tickets t join tickets.ticket_facts f using (ticket_id)
-    where t.offer_hash = $1 and f.is_offered)"};
+    where t.offer_hash = $1 and (f.is_offered or t.offered_at is null and f.may_hand_over))"};
 
 constexpr db::statement update_holder{"tickets.update_holder", R"(
     update tickets.tickets set holder_id = $2, holder_name = '', issue = issue + 1, offer_hash = null,
@@ -40,6 +43,11 @@ std::string create_transfer_link(db::transaction& tx, const ticket& t)
     auto secret = generate_link_secret();
     tx.exec(update_transfer_link, t.ticket_id, db::bytea_param(link_lookup_key(secret)));
     return secret;
+}
+
+void store_claim_link(db::transaction& tx, const base::uuid& ticket_id, std::string_view secret)
+{
+    tx.exec(update_claim_link, ticket_id, db::bytea_param(link_lookup_key(secret)));
 }
 
 void cancel_transfer(db::transaction& tx, const ticket& t)

@@ -15,6 +15,8 @@ namespace coursegate::box_office {
 // Returns the secret of a new link, which is stored only as a hash. An older link stops working.
 std::string create_transfer_link(db::transaction& tx, const ticket& t);
 void cancel_transfer(db::transaction& tx, const ticket& t);
+// A transfer link that only the guest's mailbox learns of (ticket_delivery::needs_claim_link).
+void store_claim_link(db::transaction& tx, const base::uuid& ticket_id, std::string_view secret);
 
 // nullopt: the link is unknown, revoked or used, or the ticket can no longer be transferred.
 std::optional<ticket> find_pending_transfer(db::transaction& tx, std::string_view secret);

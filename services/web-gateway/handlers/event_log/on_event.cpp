@@ -65,7 +65,7 @@ std::string without_notification_content(std::string event)
     auto all = nlohmann::json::parse(event, nullptr, false);
     if (!all.is_object() || !all.contains("data") || !all["data"].is_object())
         return event;
-    for (const auto* content : {"values", "details", "qr_codes", "attachments"})
+    for (const auto* content : {"values", "details", "link", "qr_codes", "attachments"})
         all["data"].erase(content);
     return all.dump();
 }

@@ -79,10 +79,27 @@ function resumeCheckout() {
   const intent = tryStorage(() => JSON.parse(localStorage.getItem('wish')));
   if (intent?.product !== product) return;
   tryStorage(() => localStorage.removeItem('wish'));
+  if (!(Date.now() - intent.at < intentTtl)) return;
+  if (order.elements.full_name) order.elements.full_name.value = intent.name ?? '';
+  if (intent.wantsOffers && order.elements.wants_offers) order.elements.wants_offers.checked = true;
   const button = order.querySelector('button[name=way]');
   const matchesIntent = amountOf(button.value) === 0 || (kindOf(button.value) === kindOf(intent.way) && amountOf(button.value) <= amountOf(intent.way));
   const isComplete = !('needsEmail' in order.dataset) || order.elements.email.value !== '';
-  if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.opens === opens && Date.now() - intent.at < intentTtl) order.requestSubmit(button);
+  if ('mayGoOn' in order.dataset && isComplete && matchesIntent && intent.opens === opens) order.requestSubmit(button);
+}
+
+const earlyFields = document.querySelector('#before-sign-in');
+if (earlyFields) {
+  earlyFields.hidden = false;
+  earlyFields.addEventListener('keydown', (event) => {
+    if (event.key === 'Enter') document.querySelector('[data-way]').click();
+  });
+}
+
+function saveIntent(way) {
+  const name = earlyFields?.querySelector('[name=full_name]').value;
+  const wantsOffers = earlyFields?.querySelector('[name=wants_offers]')?.checked;
+  tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, way, opens, name, wantsOffers, at: Date.now() })));
 }
 
 if (order) {
@@ -114,7 +131,7 @@ document.addEventListener('click', async (event) => {
   const target = event.target.closest('[data-way], [data-plays]');
   if (!target) return;
   const { way: paymentMethod, plays } = target.dataset;
-  if (paymentMethod) tryStorage(() => localStorage.setItem('wish', JSON.stringify({ product, way: paymentMethod, opens, at: Date.now() })));
+  if (paymentMethod) saveIntent(paymentMethod);
   else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
     event.preventDefault();
     const frame = await play(target);

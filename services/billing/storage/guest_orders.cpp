@@ -1,0 +1,45 @@
+#include "storage/guest_orders.hpp"
+
+#include "storage/order_sql_helpers.hpp"
+#include "storage/orders.hpp"
+#include "storage/products.hpp"
+
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+constexpr db::statement select_guest_order{"billing.order_of_guest", R"(
+    select from billing.orders where order_id = $1
+      or user_id = $2 and product_id = $3 and state = 'paid' and given_by is not null and quantity > returned)"};
+
+} // namespace
+
+void create_guest_order(db::transaction& tx, const events::free_order_requested& e)
+{
+    lock_buyer_and_orders(tx, e.user_id);
+    if (!tx.exec(select_guest_order, e.order_id, e.user_id, e.product_id).empty())
+        return;
+    site::actor by;
+    by.who = "user/" + base::to_string(e.staff_id);
+    order_input gift;
+    gift.order_id = e.order_id;
+    gift.product_id = e.product_id;
+    gift.user_id = e.user_id;
+    gift_product(tx, by, gift);
+}
+
+void notify_guest_order_failed(db::transaction& tx, const events::free_order_requested& e)
+{
+    using texts::say;
+    const auto p = find_product(tx, e.product_id);
+    events::notice_wanted n(events::sender::school(), e.staff_id,
+        "order/" + base::to_string(e.order_id) + "/not-given", say("A guest did not get a ticket"),
+        say("“{title}” could not be given to your guest. Check that seats are left, and add the guest again."),
+        {{"title", p ? p->title : base::to_string(e.product_id)}});
+    outbox::add(tx, service, n);
+}
+
+} // namespace coursegate::billing

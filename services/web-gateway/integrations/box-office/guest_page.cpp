@@ -1,0 +1,66 @@
+#include "integrations/box-office/guest_page.hpp"
+
+#include "handlers/middleware/staff_auth.hpp"
+#include "handlers/sign_in/password_hashing.hpp"
+#include "integrations/box-office/storage/event_guests.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+async::task<http::response> render_guest_page(
+    gateway& g, http::request& request, const visitor& who, std::string error)
+{
+    const auto show_id = path_uuid(request, "id");
+    auto read = [&](db::transaction& tx) { return list_guest_ticket_types(tx, who, show_id); };
+    const auto types = co_await g.db.snapshot(read);
+    const auto may = [&](right needed) { return rights_of(who, needed).can_view(types.front().course_id); };
+    const auto event = "/admin/events/" + base::to_string(show_id);
+    nlohmann::json data{{"event", types.front().show_title}, {"event_path", may(right::sales) ? event : ""},
+        {"attendees_path", may(right::students) ? event + "/people" : ""}, {"action", event + "/guests"},
+        {"once", base::to_string(base::new_uuid())}, {"sends_email", g.passwords.can_send_email()},
+        {"is_added", request.query.get("added").has_value()}, {"error", error}};
+    for (const auto& type : types)
+        data["types"].push_back({{"kind_id", base::to_string(type.kind_id)}, {"type_title", type.title},
+            {"is_sold_out", type.is_sold_out()}});
+    co_return render_admin_page(g, who, "/admin/events", "event_guest", data, error.empty() ? 200 : 422);
+}
+
+async::task<http::response> event_guest_page(gateway& g, http::request& request, const visitor& who)
+{
+    return render_guest_page(g, request, who, {});
+}
+
+async::task<http::response> add_event_guest_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto show_id = path_uuid(request, "id");
+    auto body = [&](db::transaction& tx) {
+        auto f = submitted_form(request);
+        const event_guest guest{show_id, validate_uuid(f.text("kind_id"), "kind_id"),
+            validate_uuid(f.text("once"), "once"), validate_line(f.text("name"), "name", 100, 1),
+            validate_email(f.text("email"), "email")};
+        f.reject_unread_fields();
+        add_event_guest(tx, g.keys, who, who.as_actor(request), guest);
+    };
+    auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    if (!error.empty())
+        co_return co_await render_guest_page(g, request, who, std::move(error));
+    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/guests?added=1");
+}
+
+} // namespace
+
+void register_event_guests(gateway& g, integrations& to)
+{
+    to.routes.push_back(
+        {"GET", "/admin/events/{id}/guests", with_staff_auth(g, right::free_access, event_guest_page)});
+    to.routes.push_back(
+        {"POST", "/admin/events/{id}/guests", with_staff_auth(g, right::free_access, add_event_guest_form)});
+}
+
+} // namespace coursegate::web_gateway

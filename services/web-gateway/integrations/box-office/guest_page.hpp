@@ -1,0 +1,10 @@
+// The page "Add a guest" of an event. box-office cannot create the guest's account.
+#pragma once
+
+#include "integrations.hpp"
+
+namespace coursegate::web_gateway {
+
+void register_event_guests(gateway& g, integrations& to);
+
+} // namespace coursegate::web_gateway
