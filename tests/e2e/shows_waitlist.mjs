@@ -51,6 +51,6 @@ await inBrowser('waiting', async ({ signedIn, inMiniApp, checkPage }) => {
   await seller.locator(`input[value="${site}${params.shown}?from=letter"]`).waitFor();
   await checkPage(seller, 'numbers');
   await seller.getByRole('link', { name: 'кто не пришёл' }).click();
-  await seller.getByText('Не пришли: 3').waitFor();
+  await seller.locator('.chips [aria-current]', { hasText: 'Не пришли 1' }).waitFor();
   await checkPage(seller, 'people');
 });

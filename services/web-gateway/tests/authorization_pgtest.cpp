@@ -330,6 +330,7 @@ struct authorization_fixture : classroom
             "POST /profile/password/letter", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
             "GET /calendar/{secret_token}/ends.ics", "POST /admin/guest-letters/{id}",
+            "GET /admin/events/{id}/guests", "POST /admin/events/{id}/guests",
             "POST /admin/students/imports/{id}/letters", "GET /invitation-to-team/{secret_code}",
             "POST /invitation-to-team/{secret_code}", "GET /block-sender", "POST /block-sender",
             "POST /admin/students/{id}/stepik", "POST /profile/identities/telegram/bot",

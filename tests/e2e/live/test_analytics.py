@@ -297,7 +297,9 @@ def check_author_reports(school, show, people):
         )["people"][0]["since"]
         is None
     )
-    assert parse_csv(author.get(f"{studio}/people/csv"))[2][3:] == ["10", "1", "0", "0", "2", "'=1+1 <b>тихо</b>"]
+    attendees = f"/admin{show['path']}/people"
+    row = author.get(attendees).partition(emails[2])[2].partition("</li>")[0]
+    assert all(text in row for text in ("эфир: 10 мин", "запись: 1 мин", "2 из 5 · =1+1 &lt;b&gt;тихо")), row
     assert "<b>тихо" not in author.get(f"{studio}/numbers") and "<b>тихо" in html.unescape(
         author.get(f"{studio}/numbers")
     )
@@ -306,10 +308,10 @@ def check_author_reports(school, show, people):
     world.sql(
         "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{exports}')", COURSE, member.id
     )
-    assert all(expect_rejection(lambda: member.get(f"{studio}/{page}")) for page in ("numbers", "people", "people/csv"))
+    assert all(expect_rejection(lambda: member.get(page)) for page in (f"{studio}/numbers", attendees))
     world.sql("update accounts.team_members set rights = '{students}' where user_id = %s", member.id)
-    page = member.get(f"{studio}/people")
-    assert emails[0] in page and "есть покупка" not in page and "есть покупка" in author.get(f"{studio}/people")
+    page = member.get(attendees)
+    assert emails[0] in page and "есть покупка" not in page and "есть покупка" in author.get(attendees)
     world.sql("delete from accounts.team_members where user_id = %s", member.id)
 
 

@@ -132,7 +132,7 @@ def test_check_in_without_javascript(school, link, codes, earlier_check_ins):
         assert 'data-verdict="in"' in page and "Борис Орлов" in page and "Прошли 3 из 6" in page, page
     page = helper.send(link, link, code=code)
     assert 'data-verdict="double"' in page and re.search(r"\d\d:\d\d · Касса", page), page
-    assert 'data-verdict="garbage"' in helper.send(link, link, code="привет")
+    assert 'data-verdict="garbage"' in helper.send(link, link, code="https://example.org/menu")
 
 
 def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, codes, earlier_check_ins):

@@ -66,6 +66,9 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     assert call(world.gateway_url, "PUT", entry_path, {"quantity": 11}, key)[1]["field"] == "quantity"
     assert call(world.gateway_url, "PUT", entry_path, {"quantity": 3}, key)[1]["place_in_line"] == 2
 
+    waiting = seller(school).get(f"/admin{show['path']}/people?status=waitlist")
+    assert all(person.email in waiting for person in (family, single, program)) and "Орлов" not in waiting
+
     noon = f"Etc/GMT{time.gmtime().tm_hour - 12:+d}"  # offers pause at night
     world.sql("update tickets.shows set time_zone = %s where show_id = %s", noon, show["show_id"])
     set_capacity(world, show, 3)
@@ -120,8 +123,7 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
         and len(world.gateway("GET", f"{api}/holders?q=%D0%B2%D0%BE%D0%BB%D0%BA")["holders"]) == 2
     )
     check_in(world, show, last["ticket_id"])
-    rows = seller(school).get(f"{tab}/people/csv?absent=true").splitlines()
-    assert rows[0].startswith("\ufeffБилет;") and len(rows) == 4, rows
+    assert len(world.gateway("GET", f"{api}/holders?absent=true")["holders"]) == 3
 
     (order_id,) = world.sql(
         "select order_id::text from tickets.tickets where ticket_id = %s", first["holders"][0]["ticket_id"]
@@ -145,8 +147,7 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
         member.id,
     )
     assert "/people" not in member.get(tab)
-    for path in (f"{tab}/people", f"{tab}/people/csv"):
-        assert re.search(": 40[34] ", expect_rejection(lambda: member.get(path))), path
+    assert re.search(": 40[34] ", expect_rejection(member.get, f"{tab}/people"))
 
 
 def check_in(world, show, ticket_id):
@@ -179,7 +180,7 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     )
     check_in(world, show, ticket)
     world.sql("update tickets.shows set ends_at = now() - interval '1 minute' where show_id = %s", show["show_id"])
-    assert "бесплатных мест: 1" in seller(school).get(f"/admin{show['path']}/people?absent=true")
+    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["absent_free"] == 1
 
     next_show = add_show(school, kinds=(("Вход", "0", None),), places=2)
     for person in (guest, robot):

@@ -23,4 +23,9 @@ std::string extract_ticket_code(std::string_view entered)
     return out.substr(out.size() - std::min(out.size(), code_length));
 }
 
+bool is_attendee_search(std::string_view entered)
+{
+    return !entered.empty() && entered.size() <= 100 && entered.find('/') == entered.npos;
+}
+
 } // namespace coursegate::box_office

@@ -10,4 +10,7 @@ namespace coursegate::box_office {
 // the Latin letters of the same keys. The result is unchecked: parse_ticket_code() says whether it is a code.
 std::string extract_ticket_code(std::string_view entered);
 
+// Whether `entered` is a name or a ticket number that somebody typed, rather than something that was scanned.
+bool is_attendee_search(std::string_view entered);
+
 } // namespace coursegate::box_office

@@ -39,34 +39,57 @@ bool accepts_scans(const entrance& at)
     return at.state == "open" || at.state == "over";
 }
 
-// The id follows from the form and the code: a reload repeats the verdict, and another code gets its own.
-scan parse_scan_form(const http::request& request)
+// What the page sends without JavaScript: a scan, a manual check-in, its undoing, or a name or number to look up.
+struct scanner_form
+{
+    std::optional<scan> entered{};
+    std::string search{};
+};
+
+// The id follows from the form and the ticket: a reload repeats the verdict, and another ticket gets its own.
+scanner_form parse_scanner_form(const http::request& request)
 {
     auto f = site::submitted_form(request);
-    scan out{{}, extract_ticket_code(f.text("code")), std::nullopt, base::now()};
-    const auto hash = base::sha256(base::to_string(site::validate_uuid(f.text("once"), "once")) + out.code);
+    const auto once = site::validate_uuid(f.text("once"), "once");
+    const auto typed = f.text_or("code", "");
+    const auto number = f.text_if_sent("number");
+    scan out{once, extract_ticket_code(typed), std::nullopt, base::now()};
+    out.is_undone = number && f.text_if_sent("undo");
     f.reject_unread_fields();
-    std::copy_n(hash.begin(), out.scan_id.bytes.size(), out.scan_id.bytes.begin());
-    return out;
+    if (number)
+        out.number = site::validate_number(*number, "number", 1, INT32_MAX);
+    else if (is_attendee_search(typed))
+        return {std::nullopt, site::validate_line(typed, "code", 100)};
+    if (!out.is_undone) { // the form that undoes has the scan's own id
+        const auto hash = base::sha256(base::to_string(once) + number.value_or(out.code));
+        std::copy_n(hash.begin(), out.scan_id.bytes.size(), out.scan_id.bytes.begin());
+    }
+    return {out};
 }
 
 // GET, and the POST of the form that works without JavaScript.
 async::task<http::response> scanner_page(const context& ctx, http::request& request, const visitor& who)
 {
-    std::vector<scan> entered;
-    if (request.method == "POST")
-        entered.push_back(parse_scan_form(request));
+    const auto sent = request.method == "POST" ? parse_scanner_form(request) : scanner_form();
     auto body = [&](db::transaction& tx) {
         const auto at = load_entrance_by_link(tx, request);
         const auto s = find_show(tx, at.show_id).value();
         const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
-        nlohmann::json data{{"door", at.title}, {"event", s.title}, {"link", request.path},
-            {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
+        nlohmann::json data{{"door", at.title}, {"shows_names", at.shows_names}, {"event", s.title},
+            {"link", request.path}, {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
             {"opens", tr.format_event_time(at.opens_at)}, {"once", base::to_string(base::new_uuid())}};
         if (at.state != "open")
             return data;
-        if (!entered.empty()) {
-            const auto v = record_scans(tx, at, entered).front();
+        if (!sent.search.empty()) {
+            data["matches"] = site::json_of(search_tickets_at_door(tx, at, sent.search));
+            data["has_no_match"] = data["matches"].empty();
+        }
+        if (sent.entered && sent.entered->is_undone)
+            record_scans(tx, at, {*sent.entered});
+        else if (sent.entered) {
+            const auto v = record_scans(tx, at, {*sent.entered}).front();
+            if (sent.entered->number && v.verdict == "in")
+                data["undo"] = {{"scan_id", base::to_string(v.scan_id)}, {"number", *sent.entered->number}};
             data.update(
                 {{"verdict", v.verdict}, {"is", {{v.verdict, true}}}, {"holder", v.name}, {"kind", v.kind}});
             if (v.first_at)
@@ -112,9 +135,11 @@ async::task<http::response> upload_scans_route(const context& ctx, http::request
     site::body_reader sent(request);
     std::vector<scan> scans;
     for (auto& one : sent.objects("scans", max_scans_per_batch)) {
+        const auto number = one.optional_integer("number", 1, INT32_MAX);
         scans.push_back({site::validate_uuid(one.text("scan_id"), one.field_path("scan_id")),
-            one.text("code"), one.flag("is_let_in"),
-            site::validate_time(one.text("scanned_at"), one.field_path("scanned_at"))});
+            number ? "" : one.text("code"), one.flag("is_let_in"),
+            site::validate_time(one.text("scanned_at"), one.field_path("scanned_at")), number,
+            number && one.optional_flag("is_undone").value_or(false)});
         one.reject_unread_fields();
     }
     sent.reject_unread_fields();

@@ -1,11 +1,14 @@
-// The "Attendees" tab of a show, its CSV export and its API.
+// The "Attendees" tab of a show, with manual check-in, and its API.
 #include "handlers/event_header.hpp"
 #include "handlers/reports/routes.hpp"
+#include "storage/check_in/manual_check_in.hpp"
 #include "storage/reports/attendees.hpp"
 #include "storage/shows/show_queries.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/site/csv_response.hpp"
+#include "coursegate/site/audience.hpp"
+#include "coursegate/site/contact_links.hpp"
+#include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -14,6 +17,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::box_office {
 namespace {
 
@@ -21,112 +26,213 @@ using texts::say;
 
 constexpr int attendees_per_page = 100;
 
-struct attendee_list
+// What the page's URL asks for. The check-in forms carry it along.
+struct attendee_query
 {
-    show details;
-    std::vector<attendee> attendees;
-    attendance counts;
-    std::vector<order_without_ticket> without_ticket;
+    attendee_segment segment{};
+    std::string text{};
+    int offset = 0;
+
+    std::string at_offset(int n) const
+    {
+        return segment.query() + (text.empty() ? "" : "&q=" + base::percent_encode(text)) +
+               (n == 0 ? "" : "&cursor=" + std::to_string(n));
+    }
 };
 
-attendee_filter parse_attendee_filter(site::query_reader& query)
+attendee_query parse_attendee_query(const http::request& request)
 {
-    attendee_filter out;
-    out.text = site::validate_line(query.text("q").value_or(""), "q", 100);
-    const auto absent = query.text("absent").value_or("false");
-    if (absent != "true" && absent != "false")
-        throw site::invalid("absent", "Must be true or false.");
-    out.only_absent = absent == "true";
-    out.after = query.number("cursor").value_or(0);
+    site::query_reader query(request);
+    const attendee_query out{{query.text("status").value_or("registered"), query.text("bought").value_or("")},
+        site::validate_line(query.text("q").value_or(""), "q", 100), query.offset()};
+    query.reject_unread_fields();
+    validate_segment(out.segment);
     return out;
 }
 
-async::task<attendee_list> load_attendee_list(
-    const context& ctx, const visitor& who, base::uuid show_id, attendee_filter search)
+// Each chip keeps the choice of the other group. A second click on a purchase chip clears it.
+nlohmann::json filter_chips(const site::page_translator& tr, const show& s,
+    const std::vector<participant>& people, const attendee_segment& chosen, bool with_purchases)
 {
-    auto body = [&](db::transaction& tx) {
-        attendee_list out;
-        out.details = load_viewable_show(tx, who, show_id);
-        // The CSV route itself requires only the export permission.
-        site::require_can_view(site::rights_of(who, site::right::students), out.details.course_id);
-        out.attendees = list_attendees(tx, show_id, search);
-        out.counts = load_attendance(tx, show_id);
-        out.without_ticket = list_orders_without_ticket(tx, show_id);
-        return out;
+    const auto count = [&](const attendee_segment& segment) {
+        return std::ranges::count_if(people, [&](const participant& p) { return segment.contains(p); });
     };
-    co_return co_await ctx.db.snapshot(body);
+    const auto chip = [&](std::string_view label, const attendee_segment& segment, bool is_chosen) {
+        const auto target = is_chosen ? attendee_segment{segment.status} : segment;
+        return nlohmann::json{{"label", tr.text(label)}, {"count", tr.number(count(segment))},
+            {"is_chosen", is_chosen}, {"query", target.query()}};
+    };
+    nlohmann::json out;
+    const auto add_status = [&](std::string_view label, const std::string& status, bool applies) {
+        if (applies || chosen.status == status)
+            out["statuses"].push_back(chip(label, {status, chosen.bought}, chosen.status == status));
+    };
+    const bool has_begun = count({"attended"}) > 0 || (!s.is_cancelled() && s.starts_at <= tr.now());
+    add_status(say("Registered"), "registered", true);
+    add_status(say("Attended"), "attended", has_begun);
+    add_status(say("No-shows"), "no_show", has_begun);
+    add_status(say("Waitlist"), "waitlist", count({"waitlist"}) > 0);
+    if (with_purchases)
+        out["purchases"] = {
+            {"chips", {chip(say("Bought"), {chosen.status, "yes"}, chosen.bought == "yes"),
+                          chip(say("Did not buy"), {chosen.status, "no"}, chosen.bought == "no")}}};
+    return out;
+}
+
+// Any watch time counts as at least one minute.
+std::string format_watched_minutes(const std::optional<std::int64_t>& seconds)
+{
+    return seconds ? std::to_string(std::max<std::int64_t>((*seconds + 30) / 60, 1)) : std::string();
+}
+
+nlohmann::json attendee_data(const texts::localizer& tr, const attendee_row& a)
+{
+    nlohmann::json out{{"ticket_id", base::to_string(a.ticket_id)}, {"email", a.email}, {"kind", a.kind},
+        {"number", a.number == 0 ? "" : std::to_string(a.number)}, {"has_door", a.has_door},
+        {"is_in_today", a.is_in_today},
+        {"came", a.checked_in_at ? tr.format_time(*a.checked_in_at) : std::string()},
+        {"live", format_watched_minutes(a.live_seconds)},
+        {"replayed", format_watched_minutes(a.recording_seconds)},
+        {"stars", a.stars ? std::to_string(*a.stars) : ""}, {"feedback", a.feedback}};
+    if (a.free_places_missed > 0)
+        out["missed"] = tr.plural(say("Registered for {n} other free event and never attended"),
+            say("Registered for {n} other free events and never attended"), a.free_places_missed);
+    return out;
+}
+
+void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::localizer& tr,
+    const visitor& who, const show& s, const std::vector<participant>& people, const attendee_query& asked)
+{
+    attendee_filter filter{.text = asked.text, .limit = attendees_per_page + 1, .offset = asked.offset};
+    filter.people.emplace();
+    for (const auto& p : people)
+        if (asked.segment.contains(p))
+            filter.people->push_back(p.user_id);
+    if (asked.segment.status == "registered" && asked.segment.bought.empty())
+        filter.people->emplace_back(); // the ticket of a deleted account still admits
+    auto rows = list_attendees(tx, s.show_id, filter);
+    if (site::drop_extra_row(rows, attendees_per_page))
+        data["more"] = asked.at_offset(asked.offset + attendees_per_page);
+    data["any"] = !rows.empty();
+    const site::contact_links links(tx, who, rows, &attendee_row::user_id);
+    for (const auto& a : rows) {
+        auto row = attendee_data(tr, a);
+        links.add_to(row, a.user_id, a.name);
+        const auto person =
+            std::ranges::find(people, a.user_id.value_or(base::uuid()), &participant::user_id);
+        row["has_bought"] = person != people.end() && person->has_bought;
+        data["attendees"].push_back(std::move(row));
+    }
+}
+
+nlohmann::json attendees_page_data(
+    db::transaction& tx, const context& ctx, const visitor& who, const show& s, const attendee_query& asked)
+{
+    const site::page_translator tr(ctx.pages, who);
+    const auto may_edit = [&](site::right needed) {
+        return site::rights_of(who, needed).can_edit(s.course_id);
+    };
+    const site::audience_filter buyers{{{"event_buyers", base::to_string(s.show_id)}}};
+    const bool with_purchases = site::find_audience(tx, who, buyers, site::audience_use::list).has_value();
+    if (!with_purchases && !asked.segment.bought.empty())
+        throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
+            "The sales permission is required.", "bought");
+    const auto people = list_participants(tx, s.show_id, with_purchases);
+    const bool is_check_in = is_check_in_open(tx, s);
+    const bool is_open = s.state == "announced" && !s.is_over(tr.now());
+    auto data = filter_chips(tr, s, people, asked.segment, with_purchases);
+    data.update({{"wide", true}, {"title", s.title}, {"header", event_header_data(ctx, who, s, "attendees")},
+        {"path", s.staff_path() + "/people"}, {"here_query", asked.at_offset(asked.offset)},
+        {"q", asked.text}, {"status", asked.segment.status}, {"bought", asked.segment.bought},
+        {"may_check_in", is_check_in && may_edit(site::right::sales)},
+        {"awaits_check_in", is_open && !s.is_online && !is_check_in},
+        {"may_add_guest", is_open && !s.is_for_course() && may_edit(site::right::free_access)},
+        {"is_for_course", s.is_for_course() && s.is_online && !s.places}});
+    const texts::localizer at_venue(
+        ctx.pages.translations(), {who.language, s.time_zone}); // as on the scanners
+    add_attendee_rows(data, tx, at_venue, who, s, people, asked);
+    data["has_people"] = !people.empty() || data["any"] == true;
+    if (asked.text.empty()) // the buttons would reach more people than a search shows
+        data["audience_actions"] = site::audience_actions(tx, who, asked.segment.audience_terms(s.show_id));
+    data["has_no_arrivals"] =
+        asked.segment.status == "no_show" && std::ranges::none_of(people, &participant::has_attended);
+    for (const auto& o : list_orders_without_ticket(tx, s.show_id))
+        data["without_ticket"].push_back({{"order_id", base::to_string(o.order_id)}, {"email", o.email},
+            {"paid", tr.time_ago(o.paid_at)}});
+    data["any_without_ticket"] = data.contains("without_ticket");
+    return data;
+}
+
+async::task<http::response> render_attendees_page(
+    const context& ctx, http::request& request, const visitor& who, std::string error)
+{
+    const auto show_id = site::path_uuid(request, "id");
+    const auto asked = parse_attendee_query(request);
+    auto read = [&](db::transaction& tx) {
+        return attendees_page_data(tx, ctx, who, load_viewable_show(tx, who, show_id), asked);
+    };
+    auto data = co_await ctx.db.snapshot(read);
+    data["error"] = error;
+    co_return to_response(
+        ctx.pages.render_content("event_attendees", data, reader_of(who)), error.empty() ? 200 : 422);
 }
 
 async::task<http::response> attendees_page(const context& ctx, http::request& request, const visitor& who)
 {
-    site::query_reader query(request);
-    auto search = parse_attendee_filter(query);
-    query.reject_unread_fields();
-    search.limit = attendees_per_page + 1;
-    auto people = co_await load_attendee_list(ctx, who, site::path_uuid(request, "id"), search);
-    const site::page_translator tr(ctx.pages, who);
-    const auto& s = people.details;
-    const auto same_search =
-        "?q=" + base::percent_encode(search.text) + (search.only_absent ? "&absent=true" : "");
-    auto data = site::json_of(people.counts);
-    data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"header", event_header_data(ctx, who, s, "attendees")}, {"tab", {{"live", s.has_studio()}}},
-        {"path", s.staff_path() + "/people"}, {"q", search.text}, {"only_absent", search.only_absent},
-        {"has_begun", !s.is_cancelled() && s.starts_at <= tr.now()},
-        {"has_tabs", site::rights_of(who, site::right::sales).can_view(s.course_id)},
-        {"has_tickets", people.counts.tickets > 0}, {"has_absent_free", people.counts.absent_free > 0},
-        {"has_scans", people.counts.absent < people.counts.tickets}, {"any", !people.attendees.empty()},
-        {"is_for_course", s.is_for_course() && s.is_online && !s.places},
-        {"any_without_ticket", !people.without_ticket.empty()}});
-    if (site::rights_of(who, site::right::exports).can_view(s.course_id))
-        data["csv"] = s.staff_path() + "/people/csv" + same_search;
-    if (site::drop_extra_row(people.attendees, attendees_per_page))
-        data["more"] = same_search + "&cursor=" + std::to_string(people.attendees.back().number);
-    for (const auto& h : people.attendees) {
-        auto row = site::json_of(h);
-        row["came"] = h.came_at ? tr.format_time(*h.came_at) : std::string();
-        if (h.free_places_missed > 0)
-            row["missed"] = tr.plural(say("Registered for {n} other free event and never attended"),
-                say("Registered for {n} other free events and never attended"), h.free_places_missed);
-        data["holders"].push_back(std::move(row));
-    }
-    for (const auto& o : people.without_ticket)
-        data["without_ticket"].push_back({{"order_id", base::to_string(o.order_id)}, {"email", o.email},
-            {"paid", tr.time_ago(o.paid_at)}});
-    auto part = ctx.pages.render_content("event_attendees", data, reader_of(who));
-    part.is_wide = true;
-    co_return to_response(part);
+    return render_attendees_page(ctx, request, who, {});
 }
 
-async::task<http::response> export_attendees_csv(
+// One transaction, which may be sent again after a crash.
+async::task<http::response> handle_manual_check_in(
     const context& ctx, http::request& request, const visitor& who)
 {
-    site::query_reader query(request);
-    const auto search = parse_attendee_filter(query);
-    query.reject_unread_fields();
-    const auto people = co_await load_attendee_list(ctx, who, site::path_uuid(request, "id"), search);
-    const site::page_translator tr(ctx.pages, who);
-    const site::csv_writer csv(who.language);
-    auto out = csv.format_row({tr.text(say("Ticket")), tr.text(say("Name")), tr.text(say("Email")),
-        tr.text(say("Ticket type")), tr.text(say("Check-in time"))});
-    for (const auto& h : people.attendees)
-        out += csv.format_row({std::to_string(h.number), h.name, h.email, h.kind,
-            h.came_at ? base::to_iso8601(*h.came_at) : std::string()});
-    co_return site::csv_response("event-" + std::to_string(people.details.number) + ".csv", std::move(out));
+    const auto show_id = site::path_uuid(request, "id");
+    const auto ticket_id = site::path_uuid(request, "ticket_id");
+    const auto asked = parse_attendee_query(request);
+    site::submitted_form(request).reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto change = [&](db::transaction& tx) {
+        const auto s = load_viewable_show(tx, who, show_id);
+        site::require_can_edit(who, s.course_id);
+        site::require_can_view(site::rights_of(who, site::right::students), s.course_id);
+        if (request.path.ends_with("/undo-check-in"))
+            undo_check_in(tx, by, s, ticket_id);
+        else
+            check_in_ticket(tx, by, s, ticket_id, ctx.pages.text(who.language, say("Attendee list")));
+    };
+    auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    if (!error.empty())
+        co_return co_await render_attendees_page(ctx, request, who, std::move(error));
+    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/people" +
+                                       asked.at_offset(asked.offset) + "#ticket-" +
+                                       base::to_string(ticket_id));
 }
 
 async::task<http::response> list_attendees_route(
     const context& ctx, http::request& request, const visitor& who)
 {
+    const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader query(request);
-    auto search = parse_attendee_filter(query);
+    attendee_filter filter;
+    filter.text = site::validate_line(query.text("q").value_or(""), "q", 100);
+    const auto absent = query.text("absent").value_or("false");
+    if (absent != "true" && absent != "false")
+        throw site::invalid("absent", "Must be true or false.");
+    filter.only_absent = absent == "true";
+    filter.after = query.number("cursor").value_or(0);
     const auto limit = query.limit(attendees_per_page, 500);
+    filter.limit = limit + 1;
     query.reject_unread_fields();
-    search.limit = limit + 1;
-    const auto people = co_await load_attendee_list(ctx, who, site::path_uuid(request, "show_id"), search);
-    auto out = site::list_response("holders", people.attendees, limit, &attendee::number);
-    out.update(site::json_of(people.counts));
-    out["without_ticket"] = site::json_of(people.without_ticket);
+    auto read = [&](db::transaction& tx) {
+        load_viewable_show(tx, who, show_id);
+        const auto rows = list_attendees(tx, show_id, filter);
+        auto out = site::list_response(
+            "holders", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
+        out.update(site::json_of(load_attendance(tx, show_id)));
+        out["without_ticket"] = site::json_of(list_orders_without_ticket(tx, show_id));
+        return out;
+    };
+    const auto out = co_await ctx.db.snapshot(read);
     co_return http::response::json(200, out);
 }
 
@@ -137,7 +243,8 @@ std::vector<site::inner_route> attendee_routes(const context& ctx)
     const auto by = site::with_context(ctx);
     return {
         {"GET", "/admin/events/{id}/people", by(attendees_page)},
-        {"GET", "/admin/events/{id}/people/csv", by(export_attendees_csv)},
+        {"POST", "/admin/events/{id}/people/{ticket_id}/check-in", by(handle_manual_check_in)},
+        {"POST", "/admin/events/{id}/people/{ticket_id}/undo-check-in", by(handle_manual_check_in)},
         {"GET", "/v1/shows/{show_id}/holders", by(list_attendees_route)},
     };
 }

@@ -11,6 +11,7 @@ create table tickets (
     buyer_id uuid, -- null, here and for the holder: the account was deleted
     holder_id uuid,
     holder_name text not null default '', -- of a companion; empty: the name of the holder's account
+    is_gift boolean not null default false, -- staff gave the order
     issue smallint not null default 1, -- increments when the ticket is transferred; older codes are rejected
     state text not null default 'valid' check (state in ('valid', 'returned')),
     created_at timestamptz not null default now(),
@@ -21,7 +22,7 @@ create table tickets (
     return_percent smallint not null default 100 check (return_percent between 0 and 100), -- of the price
     return_asked_by text, -- as in the audit log; null: billing has begun it
     offer_hash bytea unique, -- SHA-256 of the secret in the transfer link
-    offered_at timestamptz,
+    offered_at timestamptz, -- null: the link was emailed to a guest, and the holder's pages do not mention it
     request text not null default '' check (request in ('', 'asked', 'declined')), -- refund request
     asked_at timestamptz,
     held_since timestamptz not null default now(),
@@ -55,21 +56,25 @@ create table doors (
     door_id uuid primary key,
     show_id uuid not null references shows on delete cascade,
     title text not null,
-    secret_hash bytea not null unique, -- SHA-256 of the secret in the link, which is an HMAC of door_id
+    -- SHA-256 of the secret in the link, which is an HMAC of door_id. Null: the check-ins made on the attendee list.
+    secret_hash bytea unique,
     shows_names boolean not null, -- the link's creator had permission to view attendee names
     created_at timestamptz not null default now(),
     ended_at timestamptz
 );
 create index doors_by_show on doors (show_id);
+create unique index doors_without_link on doors (show_id) where secret_hash is null;
 
--- Only genuine codes of the entrance's show are stored.
+-- Only genuine codes of the entrance's show are stored, and manual check-ins.
 create table scans (
     scan_id uuid primary key, -- chosen by the device, so that a scan that is sent twice is stored once
     door_id uuid not null references doors,
     ticket_id uuid not null references tickets,
     is_let_in boolean not null, -- what the device showed
     -- The server's reason to reject the code when the scan arrived. replaced: the ticket has a newer code.
-    objection text check (objection in ('returned', 'replaced', 'double')),
+    -- undone: staff took the check-in back. The row stays, because a device may send the scan again.
+    objection text check (objection in ('returned', 'replaced', 'double', 'undone')),
+    is_manual boolean not null default false, -- the ticket was chosen by name or number
     scanned_at timestamptz not null, -- the device's clock, corrected by its difference to ours
     received_at timestamptz not null default now()
 );
@@ -108,7 +113,8 @@ create view ticket_facts as
     select t.ticket_id, t.number, t.show_id, s.number as show_number, s.title as show_title, s.course_id, s.starts_at,
         s.ends_at, t.kind_id, k.number as kind_number, k.title as kind_title, t.order_id, t.nth, t.buyer_id, t.holder_id,
         t.holder_name, t.issue, t.state, t.created_at, c.scanned_at, s.state = 'cancelled' as is_cancelled,
-        t.offer_hash is not null and m.may_hand_over and not is_link_revoked(t.holder_id, t.offered_at) as is_offered,
+        t.offer_hash is not null and t.offered_at is not null and m.may_hand_over
+            and not is_link_revoked(t.holder_id, t.offered_at) as is_offered,
         t.request, m.may_hand_over,
         u.is_unused and t.request = '' and (s.starts_at > now() or s.state = 'cancelled') as may_give_back,
         not s.is_online and k.admits_to <> 'stream' as has_door, v.recording_days, c.watched_at,
@@ -158,8 +164,8 @@ begin
         where g.order_id = the_order and k.show_id is not null
     loop
         bought := bought || b.kind_id;
-        return query insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)
-            select gen_random_uuid(), b.show_id, b.kind_id, the_order, n, b.user_id, b.user_id
+        return query insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id, is_gift)
+            select gen_random_uuid(), b.show_id, b.kind_id, the_order, n, b.user_id, b.user_id, tickets.is_gift_order(the_order)
             from generate_series(1, b.quantity) n
             where not exists (select from tickets.tickets where order_id = the_order and kind_id = b.kind_id and nth = n)
             returning ticket_id, 'made';

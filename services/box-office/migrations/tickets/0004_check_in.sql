@@ -19,6 +19,10 @@ create function link_viewers_have(permission text, of_door uuid, of_course bigin
             where user_id = r.user_id and course_id = of_course and permission = any (rights))))
 $$;
 
+create view check_in_hours as
+    select show_id, greatest(starts_at - interval '24 hours', postponed_at) as opens_at, ends_at + interval '6 hours' as closes_at
+    from shows;
+
 -- An entrance that is `over` still takes the queues of devices that were offline, for a week.
 create view door_facts as
     select d.door_id, d.show_id, d.title, d.secret_hash,
@@ -29,8 +33,7 @@ create view door_facts as
             when now() < w.opens_at then 'early' when now() > w.closes_at then 'over' else 'open' end as state
     from doors d
     join shows s using (show_id)
-    cross join lateral (select greatest(s.starts_at - interval '24 hours', s.postponed_at) as opens_at,
-        s.ends_at + interval '6 hours' as closes_at) w;
+    join check_in_hours w using (show_id);
 
 -- Each time that an entrance admitted a ticket. `nth` 1 is the ticket's first entry of the day; the others are duplicates.
 create view entries as
@@ -45,9 +48,9 @@ create view entries as
 -- Stores a scan of a verified code once, and returns any reason to reject it. No row: the entrance's show has no such
 -- ticket, or the scan was made after the entrance had closed. `said` is whether the device admitted the person; null
 -- leaves that to the objection. A device that has turned red on our objection sends the scan again with `said` false.
--- The caller has locked the ticket.
+-- A null `code_issue` is a manual check-in. The caller has locked the ticket.
 create function record_scan(at_door uuid, id uuid, ticket_number bigint, code_issue bigint, said boolean, made_at timestamptz)
-returns table (objection text, first_at timestamptz, first_door text)
+returns table (objection text, first_at timestamptz, first_door text, is_new_entry boolean)
 language plpgsql set search_path = tickets as $$
 declare
     d record;
@@ -58,9 +61,11 @@ begin
     select show_id, opens_at, closes_at, day_starts into d from door_facts where door_id = at_door;
     select * into t from tickets where number = ticket_number and show_id = d.show_id;
     made_at := greatest(least(made_at, now()), d.opens_at);
-    if t.ticket_id is null or made_at > d.closes_at then
+    if t.ticket_id is null or made_at > d.closes_at
+        or code_issue is null and exists (select from kinds where kind_id = t.kind_id and admits_to = 'stream') then
         return;
     end if;
+    is_new_entry := false;
     scan_day := width_bucket(made_at, d.day_starts);
     select c.scanned_at, o.title into first_at, first_door from scans c join doors o using (door_id)
     where c.ticket_id = t.ticket_id and c.is_let_in and c.scan_id <> id and width_bucket(c.scanned_at, d.day_starts) = scan_day
@@ -73,11 +78,13 @@ begin
             when first_at is not null then 'double' end;
         lets_in := coalesce(said, objection is null);
         -- The bound: an entrance stores ten entries and ten rejections of a ticket a day.
-        insert into scans (scan_id, door_id, ticket_id, is_let_in, objection, scanned_at)
-        select id, at_door, t.ticket_id, lets_in, objection, made_at
-        where (select count(*) from scans c where c.ticket_id = t.ticket_id and c.door_id = at_door and c.is_let_in = lets_in
+        insert into scans (scan_id, door_id, ticket_id, is_let_in, objection, scanned_at, is_manual)
+        select id, at_door, t.ticket_id, lets_in, objection, made_at, code_issue is null
+        where (select count(*) from scans c where c.ticket_id = t.ticket_id and c.door_id = at_door
+            and (c.is_let_in or c.objection is not distinct from 'undone') = lets_in
             and width_bucket(c.scanned_at, d.day_starts) = scan_day) < 10
         on conflict do nothing;
+        is_new_entry := found and lets_in;
     end if;
     return next;
 end $$;
@@ -94,3 +101,30 @@ create view attendances as
         least((select min(scanned_at) from scans where ticket_id = t.ticket_id and is_let_in),
             case when s.is_live then watched_at(t) end) as came_at
     from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
+
+-- Whether the show's staff know the holder of a gift by more than the address that they typed. In plpgsql, so that only
+-- gifts pay for it.
+create function is_known_guest(t tickets) returns boolean
+language plpgsql stable security definer set search_path = tickets, pg_temp as $$
+declare
+    authors uuid[] := array(select user_id from accounts.v_roles join shows using (course_id)
+        where show_id = t.show_id and role = 'author');
+    courses bigint[] := array(select course_id from shows where show_id = t.show_id
+        union select course_id from accounts.v_roles where role = 'author' and user_id = any (authors));
+begin
+    return t.holder_id is distinct from t.buyer_id
+        or exists (select from accounts.v_emails e join accounts.v_roles r on e.made_by = 'user/' || r.user_id
+            where e.user_id = t.holder_id and (r.role = 'admin' or r.user_id = any (authors)))
+        or exists (select from accounts.v_contacts where user_id = t.holder_id and course_id = any (courses))
+        or exists (select from accounts.v_user_enrolments where user_id = t.holder_id and course_id = any (courses));
+end $$;
+
+-- What staff read and search for each ticket. `search_key` includes the holder's email address.
+create view ticket_names as
+    select t.ticket_id, t.show_id, t.number, t.kind_id, t.state, t.issue, t.holder_id,
+        case when t.holder_name <> '' or t.is_gift and not is_known_guest(t) then t.holder_name
+            else trim(concat_ws(' ', n.first_name, n.last_name)) end as name,
+        t.name_key || coalesce(case when t.is_gift and not is_known_guest(t)
+            then (select accounts.search_key(email) from accounts.v_emails where user_id = t.holder_id)
+            else (select search_key from accounts.v_search_keys where user_id = t.holder_id) end, '') as search_key
+    from tickets t left join accounts.v_names n on n.user_id = t.holder_id;

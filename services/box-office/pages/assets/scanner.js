@@ -10,7 +10,7 @@ const byId = id => document.getElementById(id);
 const files = byId('scanner').dataset;
 const isGreen = verdict => verdict === 'in' || verdict === 'new';
 const countTemplate = byId('count').textContent;
-let scanStore, audio, track, hideTimer;
+let scanStore, search, audio, track, hideTimer, lastManualScan;
 let shown = { at: -Infinity };
 
 const formatTime = at => new Date(at).toLocaleTimeString(document.documentElement.lang,
@@ -61,7 +61,23 @@ function applyServerVerdict(scan, response) {
   }
 }
 
+function showMatches(checkIn) {
+  const text = byId('code').value;
+  const isSearch = Boolean(scanStore.list) && search.isSearch(text);
+  const found = isSearch ? search.findTickets(text, scanStore.tickets) : [];
+  byId('no-match').hidden = !isSearch || found.length > 0;
+  byId('matches').replaceChildren(...found.map(([number, { name }]) => {
+    const row = byId('match').content.cloneNode(true);
+    row.querySelector('strong').textContent = name;
+    row.querySelector('p').textContent = `№ ${number}`;
+    row.querySelector('button').addEventListener('click', () => checkIn(number));
+    row.querySelector(scanStore.firstEntryToday(number) ? '[data-for=in]' : '[data-for=double]').remove();
+    return row;
+  }));
+}
+
 function showState() {
+  if (scanStore.list) byId('undo').hidden = !lastManualScan?.is_let_in;
   if (scanStore.list || scanStore.isClosed) {
     byId('open').hidden = scanStore.isClosed;
     byId('closed').hidden = !scanStore.isClosed;
@@ -117,12 +133,16 @@ function listenToCamera(startCamera, check) {
   });
 }
 
-function listenToKeys(check) {
+function listenToKeys(check, checkIn) {
+  byId('code').addEventListener('input', () => showMatches(checkIn));
   byId('typed').addEventListener('submit', event => {
     if (!scanStore.list) return;
     event.preventDefault();
-    check(byId('code').value);
-    byId('code').value = '';
+    if (!search.isSearch(byId('code').value)) {
+      check(byId('code').value);
+      byId('code').value = '';
+    }
+    showMatches(checkIn);
   });
   addEventListener('keydown', event => { // a handheld scanner types wherever the focus is
     if (event.key === 'Escape') hideVerdict();
@@ -138,7 +158,9 @@ async function syncPeriodically() {
 }
 
 async function start() {
-  const [{ validateTicket, createSignatureVerifier }, { ScanStore }, { startCamera }] = await Promise.all([files.judge, files.ledger, files.camera].map(file => import(file)));
+  const [{ validateTicket, createSignatureVerifier }, { ScanStore }, { startCamera }, searchModule] =
+    await Promise.all([files.judge, files.ledger, files.camera, files.search].map(file => import(file)));
+  search = searchModule;
   const isSigned = await createSignatureVerifier(files.ed25519);
   scanStore = new ScanStore(files.link, showState, applyServerVerdict);
   await scanStore.load();
@@ -151,11 +173,39 @@ async function start() {
     scanStore.send();
     if (found.verdict === 'forged') scanStore.refresh(); // the key may be newer than the list
   }
+  async function checkInNow(number) {
+    const ticket = scanStore.tickets.get(number);
+    if (!scanStore.isOpen() || !ticket) return void scanStore.refresh();
+    const first = scanStore.firstEntryToday(number);
+    const scan = first ? undefined : await scanStore.add({ number }, true);
+    showVerdict({ verdict: first ? 'double' : 'in', name: ticket.name, kind: `№ ${number}`, first }, '', scan);
+    if (scan) {
+      lastManualScan = scan;
+      byId('undo-name').textContent = ticket.name || `№ ${number}`;
+    }
+    byId('code').value = '';
+    showMatches(checkIn);
+    showState();
+    scanStore.send();
+  }
+  async function undoNow() {
+    await scanStore.undo(scanStore.scans.find(scan => scan.scan_id === lastManualScan.scan_id)); // load() replaces the objects
+    lastManualScan = undefined;
+    showState();
+    scanStore.send();
+  }
   let queue = Promise.resolve(); // one code at a time, so that a code that comes twice is admitted once
-  const check = text => { queue = queue.then(() => checkNow(text)).catch(console.error); };
+  const enqueue = action => { queue = queue.then(action).catch(console.error); };
+  const check = text => enqueue(() => checkNow(text));
+  const checkIn = number => enqueue(() => checkInNow(number));
 
   listenToCamera(startCamera, check);
-  listenToKeys(check);
+  listenToKeys(check, checkIn);
+  byId('undo').addEventListener('submit', event => {
+    if (!lastManualScan) return;
+    event.preventDefault();
+    enqueue(undoNow);
+  });
   byId('verdict').addEventListener('click', hideVerdict);
   for (const touch of ['click', 'keydown']) addEventListener(touch, unlockAudio);
   addEventListener('online', () => scanStore.send().then(() => scanStore.refresh()));

@@ -21,7 +21,7 @@ constexpr db::statement select_entrance_by_secret{"doors.by_secret", R"(
 
 constexpr db::statement select_entrances_of_show{"doors.of_show", R"(
     select door_id, show_id, title, shows_names, opens_at, closes_at, state from tickets.door_facts
-    where show_id = $1 order by created_at, door_id)"};
+    where show_id = $1 and secret_hash is not null order by created_at, door_id)"};
 
 constexpr db::statement insert_entrance{"doors.add", R"(
     insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names) values ($1, $2, $3, $4, $5))"};
@@ -45,7 +45,8 @@ constexpr db::statement count_expected_tickets{"doors.count_tickets", R"(
 
 constexpr db::statement count_by_entrance{"doors.count_by_entrance", R"(
     select d.door_id, d.title, coalesce(e.came_in, 0) as came_in,
-      (select count(*) from tickets.scans c where c.door_id = d.door_id and not c.is_let_in) as turned_away
+      (select count(*) from tickets.scans c where c.door_id = d.door_id and not c.is_let_in
+        and c.objection is distinct from 'undone') as turned_away
     from tickets.doors d
     left join (select door_id, count(*) as came_in from (select distinct on (ticket_id) door_id from tickets.entries
       where show_id = $1 and nth = 1 order by ticket_id, scanned_at) earliest group by 1) e using (door_id)
@@ -57,14 +58,13 @@ constexpr db::statement count_by_quarter_hour{"doors.count_by_time", R"(
 
 constexpr db::statement select_invalid_entries{"doors.wrong_entries", R"(
     select t.ticket_id, t.number, k.title as kind, w.why, e.scanned_at, e.door, f.first_at, f.first_door,
-      case when $2 then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end as name
+      case when $2 then t.name else '' end as name
     from tickets.entries e
-    join tickets.tickets t using (ticket_id)
+    join tickets.ticket_names t using (ticket_id)
     join tickets.kinds k using (kind_id)
     join lateral (values ('double', e.nth > 1), ('returned', t.state = 'returned'), ('replaced', e.objection = 'replaced'))
       w (why, holds) on w.holds
     left join lateral (select e.first_at, e.first_door) f on w.why = 'double'
-    left join accounts.v_names n on n.user_id = t.holder_id
     where e.show_id = $1 order by e.scanned_at, e.scan_id)"};
 
 std::string entrance_audit_target(const show& s, const base::uuid& entrance_id)

@@ -3,7 +3,7 @@
 #include "domain/check_in/code_validation.hpp"
 #include "domain/tickets/ticket_code.hpp"
 #include "storage/shows/show_queries.hpp"
-#include "storage/tickets/tickets.hpp"
+#include "storage/tickets/ticket_rows.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/rows.hpp"
@@ -24,9 +24,9 @@ constexpr db::statement select_offline_ticket_list{"scans.list", R"(
       'stream_kinds', array(select k.number from tickets.kinds k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
       'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.doors o where o.show_id = s.show_id),
       'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
-            case when $4 then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end)
+            case when $4 then t.name else '' end)
           order by t.number), '[]')
-        from tickets.tickets t join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
+        from tickets.ticket_names t join tickets.kinds k using (kind_id)
         where t.show_id = s.show_id and k.admits_to <> 'stream'),
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
             (select count(*) from tickets.doors o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
@@ -39,12 +39,58 @@ constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(
 
 constexpr db::statement insert_scan{"scans.insert_scan", R"(
     select $2::uuid as scan_id, coalesce(v.objection, 'in') as verdict, v.first_at, v.first_door, k.title as kind,
-      case when $7 then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end as name
-    from tickets.record_scan($1, $2, $3::bigint, $4, $5, $6) v, tickets.tickets t
-    join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
+      v.is_new_entry, t.ticket_id, case when $7 then t.name else '' end as name
+    from tickets.record_scan($1, $2, $3::bigint, $4, $5, $6) v, tickets.ticket_names t
+    join tickets.kinds k using (kind_id)
     where t.number = $3::bigint)"};
 
+// A link undoes only its own manual check-ins, so that it cannot make a scanned ticket refundable.
+constexpr db::statement undo_manual_scan{"scans.undo_manual", R"(
+    update tickets.scans set is_let_in = false, objection = 'undone'
+    where door_id = $1 and scan_id = $2 and is_manual and is_let_in returning ticket_id)"};
+
+// The stored key narrows the search. Only the name decides, or the link would tell which addresses hold a ticket.
+constexpr db::statement select_matching_tickets{"scans.matching_tickets", R"(
+    select t.number, case when $3 then t.name else '' end as name, k.title as kind
+    from tickets.ticket_names t join tickets.kinds k using (kind_id)
+    where t.show_id = $1 and t.state = 'valid' and k.admits_to <> 'stream' and (t.number::text = $2
+      or case when $3 and accounts.search_matches(t.search_key, $2) then accounts.search_matches(accounts.search_key(t.name), $2) end)
+    order by t.number limit 10)",
+    false};
+
+void audit_manual_scan(db::transaction& tx, const entrance& d, const char* what, const pqxx::row& scanned)
+{
+    site::actor by;
+    by.who = "scanner: " + d.title;
+    audit_ticket(tx, by, what, find_ticket(tx, db::get<base::uuid>(scanned, "ticket_id")).value());
+}
+
+scan_result record_scan(db::transaction& tx, const entrance& d, const scan& one)
+{
+    if (one.is_undone) {
+        for (const auto& row : tx.exec(undo_manual_scan, d.door_id, one.scan_id))
+            audit_manual_scan(tx, d, "ticket.undo_check_in", row);
+        return {one.scan_id, "undone"};
+    }
+    const auto code = parse_ticket_code(one.code);
+    const auto rows =
+        tx.exec(insert_scan, d.door_id, one.scan_id, one.number ? *one.number : std::int64_t{code->ticket},
+            one.number ? std::nullopt : std::optional<int>(code->issue), one.is_let_in, one.scanned_at,
+            d.shows_names);
+    if (rows.empty())
+        return {one.scan_id, "unknown"};
+    if (one.number && db::get<bool>(rows[0], "is_new_entry"))
+        audit_manual_scan(tx, d, "ticket.check_in", rows[0]);
+    return db::read<scan_result>(rows[0]);
+}
+
 } // namespace
+
+std::vector<ticket_match> search_tickets_at_door(
+    db::transaction& tx, const entrance& d, const std::string& text)
+{
+    return db::read_all<ticket_match>(tx.exec(select_matching_tickets, d.show_id, text, d.shows_names));
+}
 
 std::string offline_ticket_list_json(db::transaction& tx, const entrance& d)
 {
@@ -66,20 +112,15 @@ std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, co
     std::vector<scan_result> out;
     std::vector<std::int64_t> numbers;
     for (const auto& one : scans) {
-        out.push_back({one.scan_id, code_rejection_reason(one.code, keys, show_number, kinds)});
+        out.push_back(
+            {one.scan_id, one.number ? "" : code_rejection_reason(one.code, keys, show_number, kinds)});
         if (out.back().verdict.empty())
-            numbers.push_back(parse_ticket_code(one.code).value().ticket);
+            numbers.push_back(one.number ? *one.number : parse_ticket_code(one.code).value().ticket);
     }
     tx.exec(lock_scanned_tickets, d.show_id, numbers);
-    for (std::size_t i = 0; i < scans.size(); ++i) {
-        if (!out[i].verdict.empty())
-            continue;
-        const auto& one = scans[i];
-        const auto facts = parse_ticket_code(one.code).value();
-        const auto taken = db::read_first<scan_result>(tx.exec(insert_scan, d.door_id, one.scan_id,
-            facts.ticket, int{facts.issue}, one.is_let_in, one.scanned_at, d.shows_names));
-        out[i] = taken.value_or(scan_result{one.scan_id, "unknown"});
-    }
+    for (std::size_t i = 0; i < scans.size(); ++i)
+        if (out[i].verdict.empty())
+            out[i] = record_scan(tx, d, scans[i]);
     return out;
 }
 

@@ -14,18 +14,32 @@ inline constexpr std::size_t max_scans_per_batch = 200; // they fit into a body 
 // All that a device needs to validate codes offline, as JSON; README.md has its shape.
 std::string offline_ticket_list_json(db::transaction& tx, const entrance& d);
 
+struct ticket_match
+{
+    int number = 0;
+    std::string name; // empty if the link shows no names
+    std::string kind;
+};
+BOOST_DESCRIBE_STRUCT(ticket_match, (), (number, name, kind))
+
+// Up to ten tickets with this number or name, for a scanner without JavaScript. It reveals no more than the list does.
+std::vector<ticket_match> search_tickets_at_door(
+    db::transaction& tx, const entrance& d, const std::string& text);
+
 struct scan
 {
     base::uuid scan_id{};
     std::string code;
     std::optional<bool> is_let_in{}; // what the device showed; nullopt: the verdict decides
     base::time_point scanned_at{};
+    std::optional<std::int64_t> number{}; // a manual check-in has the ticket's number instead of a code
+    bool is_undone = false;               // takes back the manual check-in with this id
 };
 
 struct scan_result
 {
     base::uuid scan_id{};
-    // Stored: in, double, returned, replaced. Not stored: garbage, forged, other_show, stream_only, unknown.
+    // Stored: in, double, returned, replaced, undone. Not stored: garbage, forged, other_show, stream_only, unknown.
     std::string verdict;
     std::string name{};
     std::string kind{};

@@ -4,28 +4,55 @@
 #include "coursegate/site/display_name.hpp"
 
 namespace coursegate::box_office {
+
+BOOST_DESCRIBE_STRUCT(participant, (), (user_id, is_registered, has_attended, is_waiting, has_bought))
+BOOST_DESCRIBE_STRUCT(attendee_row, (),
+    (ticket_id, number, name, email, kind, is_free, came_at, free_places_missed, user_id, has_door,
+        checked_in_at, is_in_today, live_seconds, recording_seconds, stars, feedback))
+
 namespace {
 
+// These are the views behind the show's audiences.
+constexpr db::statement select_participants{"tickets.select_participants", R"(
+    select user_id, bool_or(kind = 'registered') as is_registered, bool_or(kind = 'attended') as has_attended,
+      bool_or(kind = 'waitlist') as is_waiting, bool_or(kind = 'event_buyers') as has_bought
+    from tickets.v_audience_members where item_id = $1 and ($2 or kind <> 'event_buyers')
+    group by user_id having bool_or(kind <> 'event_buyers') order by user_id)",
+    false};
+
 constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
-    select page.*, (
+    with page as materialized (
+      select * from (
+        select t.ticket_id, t.number, t.kind_id, t.holder_id as user_id, t.name, t.search_key from tickets.ticket_names t
+        where t.show_id = $1 and t.state = 'valid' and t.number > $4::bigint
+          and ($7::uuid[] is null or coalesce(t.holder_id, $9) = any ($7))
+          and not ($3 and (select came_at is not null from tickets.attendances a where a.ticket_id = t.ticket_id))
+        union all select null, null, null, user_id, trim(concat_ws(' ', n.first_name, n.last_name)), k.search_key
+        from (select unnest($7::uuid[]) as user_id
+          except select holder_id from tickets.tickets where show_id = $1 and state = 'valid') p
+        join accounts.v_names n using (user_id) join accounts.v_search_keys k using (user_id)) listed
+      where $2 = '' or number::text = $2 or accounts.search_matches(search_key, $2, $8)
+      order by $7 is not null and (number::text = $2) is not true, number, user_id offset $6 limit $5)
+    select coalesce(p.ticket_id, $9) as ticket_id, coalesce(p.number, 0) as number, p.user_id, p.name,
+      coalesce((select email from accounts.v_emails where user_id = p.user_id), '') as email, coalesce(k.title, '') as kind,
+      coalesce(k.amount = 0, false) as is_free, coalesce(k.admits_to <> 'stream', false) as has_door,
+      (select came_at from tickets.attendances where ticket_id = p.ticket_id) as came_at, c.*, w.*, (
         select case when bool_or(h.came_at is not null) then 0
           else count(distinct h.show_id) filter (where h.is_free and s.state = 'announced' and s.ends_at < now()
             and h.show_id <> $1 and exists (select from tickets.attendances a
               where a.show_id = h.show_id and a.came_at is not null)) end::int
         from tickets.attendances h join tickets.shows s using (show_id)
-        where h.holder_id = page.holder_id
-          and s.course_id = (select course_id from tickets.shows where show_id = $1)) as free_places_missed
-    from (
-      select t.*, w.name, coalesce(e.email, '') as email
-      from tickets.attendances t left join accounts.v_names n on n.user_id = t.holder_id
-        left join accounts.v_emails e on e.user_id = t.holder_id,
-        lateral (select coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) as name) w
-      where t.show_id = $1 and t.number > $4::bigint and not ($3 and t.came_at is not null)
-        and (t.number::text = $2
-          or position(lower($2 collate "und-x-icu")
-            in lower(concat_ws(' ', w.name, n.first_name, n.last_name, e.email) collate "und-x-icu")) > 0)
-      order by t.number limit $5) page
-    order by number)"};
+        where h.holder_id = p.user_id and s.course_id = this.course_id) as free_places_missed
+    from page p join tickets.shows this on this.show_id = $1 left join tickets.kinds k using (kind_id)
+    cross join lateral (select max(scanned_at) as checked_in_at, coalesce(width_bucket(max(scanned_at), this.day_starts)
+        = width_bucket(now(), this.day_starts), false) as is_in_today
+      from tickets.scans where ticket_id = p.ticket_id and is_let_in) c
+    cross join lateral (select (sum(seconds) filter (where not is_recording))::bigint as live_seconds,
+        (sum(seconds) filter (where is_recording))::bigint as recording_seconds, max(stars) as stars,
+        coalesce(max(feedback), '') as feedback
+      from tickets.v_watchers where show_id = $1 and user_id = p.user_id) w
+    order by $7 is not null and (p.number::text = $2) is not true, p.number, p.user_id)",
+    false};
 
 // OFFSET has the costly came_at computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
@@ -53,10 +80,21 @@ std::vector<Row> read_with_display_emails(const pqxx::result& rows)
 
 } // namespace
 
-std::vector<attendee> list_attendees(db::transaction& tx, const base::uuid& show_id, const attendee_filter& s)
+std::vector<participant> list_participants(
+    db::transaction& tx, const base::uuid& show_id, bool with_purchases)
 {
-    return read_with_display_emails<attendee>(
-        tx.exec(select_attendees, show_id, s.text, s.only_absent, s.after, s.limit));
+    return db::read_all<participant>(tx.exec(select_participants, show_id, with_purchases));
+}
+
+std::vector<attendee_row> list_attendees(
+    db::transaction& tx, const base::uuid& show_id, const attendee_filter& s)
+{
+    const auto search = [&](const char* tolerance) {
+        return read_with_display_emails<attendee_row>(tx.exec(select_attendees, show_id, s.text,
+            s.only_absent, s.after, s.limit, s.offset, s.people, tolerance, base::uuid()));
+    };
+    auto out = search("part");
+    return out.empty() && !s.text.empty() && s.after == 0 && s.offset == 0 ? search("typo") : out;
 }
 
 attendance load_attendance(db::transaction& tx, const base::uuid& show_id)

@@ -1,5 +1,7 @@
-// The attendee list of a show: ticket holders, no-shows, and paid orders without a ticket.
+// The attendee list of a show: ticket holders, viewers, the waitlist, and paid orders without a ticket.
 #pragma once
+
+#include "domain/reports/attendee_segment.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -31,14 +33,36 @@ struct attendee
 BOOST_DESCRIBE_STRUCT(
     attendee, (), (ticket_id, number, name, email, kind, is_free, came_at, free_places_missed))
 
+// A row of the page: a ticket, or a person without one, whose `number` is 0.
+struct attendee_row : attendee
+{
+    std::optional<base::uuid> user_id{}; // nullopt: the account was deleted
+    bool has_door = false;
+    std::optional<base::time_point> checked_in_at{}; // the latest day's
+    bool is_in_today = false;
+    // Of the person, not of the ticket. nullopt: has not watched.
+    std::optional<std::int64_t> live_seconds{};
+    std::optional<std::int64_t> recording_seconds{};
+    std::optional<int> stars{};
+    std::string feedback{};
+};
+
+// Everybody who is registered or waits, sorted by id.
+std::vector<participant> list_participants(
+    db::transaction& tx, const base::uuid& show_id, bool with_purchases);
+
 struct attendee_filter
 {
     std::string text{};       // a ticket's number, or a part of a name or an email; empty: all
     bool only_absent = false; // tickets without `came_at`
     std::int64_t after = 0;   // the last ticket number of the previous page
     std::optional<int> limit{};
+    int offset = 0;
+    // These people, with or without a ticket; a nil id stands for deleted accounts. nullopt: all tickets.
+    std::optional<std::vector<base::uuid>> people{};
 };
-std::vector<attendee> list_attendees(
+// Tickets come first, by number. If the text matches nobody, a typo is tolerated.
+std::vector<attendee_row> list_attendees(
     db::transaction& tx, const base::uuid& show_id, const attendee_filter& s);
 
 // Counts of valid tickets.

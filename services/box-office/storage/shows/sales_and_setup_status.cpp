@@ -24,7 +24,8 @@ constexpr db::statement select_show_status{"tickets.status_of", R"(
             case when s.is_live and s.state = 'announced' and not exists (
                 select from tickets.v_streams v where v.show_id = s.show_id and v.has_had_picture) then 'stream' end,
             case when not s.is_online and s.state = 'announced'
-                and not exists (select from tickets.doors d where d.show_id = s.show_id and d.ended_at is null) then 'door' end,
+                and not exists (select from tickets.doors d where d.show_id = s.show_id and d.ended_at is null
+                    and d.secret_hash is not null) then 'door' end,
             case when s.poster_id is null then 'poster' end], null) end as missing,
         not exists (select from tickets.kinds k where k.show_id = s.show_id and k.amount > 0) as is_free
     from tickets.shows s cross join tickets.show_totals(s.show_id) t where s.show_id = $1)"};

@@ -33,9 +33,12 @@ $$;
 
 -- These two extend the views of box-office with the same names.
 create view v_watchers as
-    select show_id, user_id, min(minute) as since, max(minute) as until, tickets, false as is_recording
-    from viewed_minutes group by show_id, user_id, tickets
-    union all select show_id, user_id, since, counted_at, tickets, true from replays;
+    select w.*, (select stars::integer from ratings r where (r.show_id, r.user_id) = (w.show_id, w.user_id)) as stars,
+        (select words from ratings r where (r.show_id, r.user_id) = (w.show_id, w.user_id)) as feedback
+    from (select show_id, user_id, min(minute) as since, max(minute) as until, tickets, false as is_recording,
+            round(sum(seconds))::bigint as seconds
+        from viewed_minutes group by show_id, user_id, tickets
+        union all select show_id, user_id, since, counted_at, tickets, true, round(seconds)::bigint from replays) w;
 
 create view v_streams as
     select show_id, began_at, ended_at,
