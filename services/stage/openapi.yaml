@@ -66,8 +66,10 @@ paths:
       tags: [studio]
       operationId: startStream
       x-scope: sales
-      summary: Go live from a rehearsal
-      description: Does nothing if the stream is live.
+      summary: Go live
+      description: >-
+        An encoder starts a private preview (the state `rehearsal`), and only this call or the studio's button ends it.
+        Does nothing if the stream is live. Returns 409 while no video arrives.
       parameters:
         - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
@@ -932,7 +934,7 @@ components:
         state:
           type: string
           enum: [waiting, rehearsal, live, away, over]
-          description: Only staff see a `rehearsal`. A stream is `away` while its encoder is disconnected.
+          description: A `rehearsal` is the private preview, which only staff see. A stream is `away` while its encoder is disconnected.
         began_at: {type: string, nullable: true, format: date-time}
         ended_at: {type: string, nullable: true, format: date-time}
         is_origin_away: {type: boolean, description: The stream server is not responding.}
@@ -948,12 +950,12 @@ components:
             video_codec: {type: string, description: 'Empty: none, or an unknown one.'}
             audio_codec: {type: string}
             kbit_per_second: {type: integer}
-            keyframe_seconds: {type: number, nullable: true, description: The longest of the last three segments.}
-            peak_db: {type: integer, nullable: true, description: The loudest sample of these segments; 0 is the maximum.}
+            keyframe_seconds: {type: number, nullable: true, description: 1 for any interval up to a second; null until it is known.}
+            peak_db: {type: integer, nullable: true, description: The loudest sample of the last three segments; 0 is the maximum.}
             findings:
               type: array
               description: Recommended changes to the encoder settings.
-              items: {type: string, enum: [video_codec, video_profile, rare_keyframes, large_picture, high_bit_rate, no_sound, audio_codec, audio_format, silence, too_loud]}
+              items: {type: string, enum: [video_codec, video_profile, slow_encoder, rare_keyframes, large_picture, high_bit_rate, no_sound, audio_codec, audio_format, silence, too_loud]}
     ChatRules:
       type: object
       required: [slow_seconds, is_questions_only, is_open]

@@ -12,9 +12,7 @@ void fuzz(std::string_view bytes)
             "a picture has a possible size");
         must(one.bytes >= 0, "no encoder has sent less than nothing");
     }
-    const auto segments = last_segments(bytes, 1000);
-    must(segments.size() <= 3, "three segments at most");
-    for (const auto& one : segments)
+    for (const auto& one : parse_segments(bytes, 1000))
         must(one.began_ms >= 1000, "no segment of an earlier encoder");
     parse_peak_volume(bytes);
 }

@@ -22,9 +22,9 @@ TEST_CASE("origin statistics list each publisher and ignore implausible encoder 
 TEST_CASE("segments of an earlier encoder do not affect the keyframe interval", "[studio]")
 {
     const auto found =
-        last_segments("#EXTINF:1.000,\n1000.ts\n#EXT-X-DISCONTINUITY\n#EXTINF:5.000,\n3000.ts\n", 2000);
+        parse_segments("#EXTINF:1.000,\n1000.ts\n#EXT-X-DISCONTINUITY\n#EXTINF:5.000,\n3000.ts\n", 2000);
     REQUIRE(found.size() == 1);
-    CHECK((found[0].began_ms == 3000 && found[0].seconds == 5));
+    CHECK((found[0].began_ms == 3000 && found[0].seconds == 5 && found[0].follows_break));
 }
 
 TEST_CASE("profiles and channels that not every browser plays are noticed", "[studio]")

@@ -27,7 +27,7 @@ struct stream
     std::optional<std::string> poster_path{};
     bool is_cancelled = false;
 
-    // "waiting": no video yet; "rehearsal": video that only staff see; "live"; "away": the encoder is gone; "over".
+    // "waiting": no video yet; "rehearsal": the private preview; "live"; "away": the encoder is gone; "over".
     std::string state = "waiting";
     std::optional<base::time_point> began_at{}; // when the stream first became live
     std::optional<base::time_point> ended_at{}; // set while the state is "over"
@@ -35,6 +35,7 @@ struct stream
 
     bool has_begun() const { return began_at.has_value(); }
     bool is_over() const { return state == "over"; }
+    bool is_late(base::time_point now) const { return !has_begun() && !is_over() && starts_at <= now; }
 
     std::string viewer_page_path() const { return "/live/" + base::to_string(show_id); }
     std::string show_page_path() const { return "/events/" + base::to_string(show_id); } // sells the tickets

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 namespace coursegate::stage {
 namespace {
@@ -83,17 +84,17 @@ std::optional<std::vector<rtmp_publisher>> parse_publishers(std::string_view xml
     return out;
 }
 
-std::vector<playlist_segment> last_segments(std::string_view playlist, std::int64_t since_ms)
+std::vector<playlist_segment> parse_segments(std::string_view playlist, std::int64_t since_ms)
 {
     std::vector<playlist_segment> out;
-    while (skip_past(playlist, "#EXTINF:")) {
+    for (auto before = playlist; skip_past(playlist, "#EXTINF:"); before = playlist) {
+        before.remove_suffix(playlist.size());
+        const bool follows_break = before.find("#EXT-X-DISCONTINUITY") != std::string_view::npos;
         const auto seconds = parse_leading_number<double>(playlist);
         skip_past(playlist, "\n");
         const auto began_ms = parse_leading_number<std::int64_t>(playlist);
-        if (began_ms >= since_ms)
-            out.push_back({began_ms, seconds});
-        if (out.size() > 3)
-            out.erase(out.begin());
+        if (began_ms >= since_ms && std::isfinite(seconds))
+            out.push_back({began_ms, seconds, follows_break});
     }
     return out;
 }

@@ -24,7 +24,6 @@ struct rtmp_publisher
     bool has_rare_audio_format = false;  // surround sound, or an AAC profile other than LC and HE
     int kbit_per_second = 0;
     std::int64_t bytes = 0;                   // since the connection began to send
-    std::optional<double> keyframe_seconds{}; // from the playlist; parse_publishers() leaves it empty
 };
 
 // nullopt: `xml` is not a /stat response.
@@ -34,10 +33,11 @@ struct playlist_segment
 {
     std::int64_t began_ms = 0; // since 1970; the file is "<began_ms>.ts"
     double seconds = 0;        // a segment begins at a keyframe, and lasts at least a second
+    bool follows_break = false; // the video does not continue the segment before
 };
 
-// The last three segments that began at `since_ms` or later, oldest first. Earlier ones are another encoder's.
-std::vector<playlist_segment> last_segments(std::string_view playlist, std::int64_t since_ms);
+// The segments that began at `since_ms` or later, oldest first. Earlier ones are another encoder's.
+std::vector<playlist_segment> parse_segments(std::string_view playlist, std::int64_t since_ms);
 
 // The peak in dB that ffmpeg's filter volumedetect has printed.
 std::optional<double> parse_peak_volume(std::string_view ffmpeg_errors);

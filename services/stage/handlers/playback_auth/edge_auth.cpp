@@ -49,8 +49,10 @@ http::response edge_auth_response(const pending_auth& q)
 {
     http::response out;
     out.status = static_cast<int>(q.decision.status);
-    if (q.decision.status == edge_auth_status::allowed)
+    if (q.decision.status == edge_auth_status::allowed) {
         out.headers.set("X-Device-Slot", q.decision.device_slot);
+        out.headers.set("X-First-Segment", std::to_string(q.decision.first_segment));
+    }
     metrics::get_counter("coursegate_gate_questions_total",
         "Playback token authorization requests from edge servers.", {{"status", std::to_string(out.status)}})
         .increment();

@@ -112,27 +112,30 @@ async::task<void> recorder::run_job(const char* name, job work)
 }
 
 // Deletes the closed segments that no recording needs: rehearsals, what came while the disk was full, and what is
-// joined. Only a committed row makes a segment unneeded, so no crash loses one. A segment that must not grow is
-// closed; nginx begins a new one at the next keyframe, and the viewers notice nothing.
+// joined. Only a committed row makes a segment unneeded, so no crash loses one. A segment that must not grow, or that
+// holds the preview of a stream that is live now, is closed; nginx begins a new one at the next keyframe, and the
+// viewers notice nothing.
 async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segments, bool is_paused)
 {
     std::map<base::uuid, const recorded_segment*> newest;
     for (const auto& segment : segments)
         newest[segment.show_id] = &segment;
     auto read = [&](db::transaction& tx) {
-        std::map<base::uuid, std::vector<time_span>> out;
+        std::map<base::uuid, std::vector<aired_span>> out;
         for (const auto& [show_id, segment] : newest)
             out[show_id] = recording_time_spans(tx, show_id);
         return out;
     };
     const auto wanted = co_await ctx_.db.snapshot(read);
     for (const auto& segment : segments) {
-        const bool is_needed = !spans_to_keep(segment, wanted.at(segment.show_id)).empty();
+        const auto& spans = wanted.at(segment.show_id);
+        const bool is_needed = !spans_to_keep(segment, spans).empty();
+        const bool has_preview = std::ranges::any_of(spans, [&](const auto& s) { return crosses_go_live(segment, s); });
         const bool is_too_large = is_paused || (!is_needed && segment.bytes > max_unneeded_segment_bytes);
         const auto remove = [file = segment.file] { return std::filesystem::remove(file); };
         if (!segment.is_being_written && !is_needed)
             co_await files_->run(remove);
-        else if (segment.is_being_written && is_too_large && newest.at(segment.show_id) == &segment)
+        else if (segment.is_being_written && (is_too_large || has_preview) && newest.at(segment.show_id) == &segment)
             co_await origin_.get(
                 "/control/record/stop?app=live&rec=&name=" + base::to_string(segment.show_id));
     }

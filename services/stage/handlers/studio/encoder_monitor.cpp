@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -103,7 +104,8 @@ async::task<void> measure_audio_level(const context& ctx, segments_by_name& segm
     const auto names = co_await ctx.db.transact(claim_audio_checks);
     for (const auto& name : names) {
         std::string files;
-        for (const auto& one : segments[name])
+        const std::span all(segments[name]);
+        for (const auto& one : all.last(std::min<std::size_t>(all.size(), 3)))
             files +=
                 (files.empty() ? "concat:" : "|") +
                 (ctx.settings.media_dir / "hls" / name / (std::to_string(one.began_ms) + ".ts")).string();
@@ -131,17 +133,17 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         co_return;
     }
     segments_by_name segments;
-    for (auto& one : *seen) {
-        const auto since = round.encoders.find(one.name);
-        if (since == round.encoders.end())
+    std::map<std::string, encoder_timing> timings;
+    for (const auto& one : *seen) {
+        const auto known = round.encoders.find(one.name);
+        if (known == round.encoders.end() || known->second.encoder_id != one.client_id)
             continue;
         const auto playlist = co_await origin.get("/hls/" + one.name + "/index.m3u8");
-        segments[one.name] = last_segments(playlist.value_or(""),
-            std::chrono::duration_cast<std::chrono::milliseconds>(since->second.time_since_epoch()).count());
-        for (const auto& segment : segments[one.name])
-            one.keyframe_seconds = std::max(one.keyframe_seconds.value_or(0), segment.seconds);
+        segments[one.name] = parse_segments(playlist.value_or(""),
+            known->second.encoder_since.time_since_epoch() / std::chrono::milliseconds(1));
+        timings[one.name] = judge_timing(known->second.timing, segments[one.name]);
     }
-    auto body = [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, round.now); };
+    auto body = [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, timings, round.now); };
     const auto unwanted = co_await ctx.db.transact(body);
     for (const auto& one : unwanted)
         co_await origin.disconnect_publisher(one.name, one.client_id);

@@ -43,7 +43,10 @@ create table arrivals (
     has_rare_video_profile boolean not null default false, -- not every browser plays it
     has_rare_audio_format boolean not null default false,
     kbit_per_second integer not null,
-    keyframe_seconds double precision, -- null: no segment is whole yet
+    keyframe_seconds double precision, -- this and the next three: domain/studio/encoder_timing.hpp
+    lag_seconds double precision not null default 0,
+    is_slow boolean not null default false,
+    last_segment_ms bigint not null default 0,
     bytes bigint not null,
     grown_at timestamptz not null default now(), -- when `bytes` last changed
     peak_db double precision, -- of the last segments; 0 is the loudest
@@ -117,9 +120,9 @@ language sql stable as $$
     from tickets.v_shows s left join stage.streams t using (show_id) where s.is_live
 $$;
 
-create function state_with_encoder(state text, starts_at timestamptz) returns text language sql stable as $$
-    select case when state = 'waiting' and starts_at > now() + interval '30 minutes' then 'rehearsal'
-        when state in ('waiting', 'away') then 'live' else state end
+-- Only the author makes a stream live. After an interruption it resumes by itself.
+create function state_with_encoder(state text) returns text language sql immutable as $$
+    select case state when 'waiting' then 'rehearsal' when 'away' then 'live' else state end
 $$;
 
 create function state_without_encoder(state text) returns text language sql immutable as $$
@@ -135,7 +138,6 @@ create function advance_stream_states() returns void language sql as $$
                 then 'waiting' -- the show was postponed
             when t.state = 'away' and now() > greatest(t.state_since, s.starts_at) + interval '30 minutes' then 'over'
             when s.is_live is not true then stage.state_without_encoder(t.state)
-            when t.state = 'rehearsal' and s.starts_at <= now() then 'live'
             else t.state end as state, s.is_live is true as is_live
         from stage.streams t left join tickets.v_shows s using (show_id)
         where t.state <> 'over' or s.starts_at > now())
@@ -167,22 +169,24 @@ begin
         select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
         if (found_one->>'client_id')::bigint = t.encoder_id then
             insert into stage.arrivals as a (show_id, width, height, frame_rate, video_codec, audio_codec,
-                kbit_per_second, keyframe_seconds, bytes, has_rare_video_profile, has_rare_audio_format)
+                kbit_per_second, keyframe_seconds, bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds,
+                is_slow, last_segment_ms)
             select t.show_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds,
-                bytes, has_rare_video_profile, has_rare_audio_format
+                bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds, is_slow, last_segment_ms
             from jsonb_populate_record(null::stage.arrivals, found_one)
             on conflict (show_id) do update set (width, height, frame_rate, video_codec, audio_codec, kbit_per_second,
                 keyframe_seconds, bytes, grown_at) = (excluded.width, excluded.height, excluded.frame_rate,
                 excluded.video_codec, excluded.audio_codec, excluded.kbit_per_second, excluded.keyframe_seconds,
                 excluded.bytes, case when a.bytes = excluded.bytes then a.grown_at else now() end),
                 has_rare_video_profile = excluded.has_rare_video_profile,
-                has_rare_audio_format = excluded.has_rare_audio_format
+                has_rare_audio_format = excluded.has_rare_audio_format, lag_seconds = excluded.lag_seconds,
+                is_slow = excluded.is_slow, last_segment_ms = excluded.last_segment_ms
             returning a.grown_at < asked_at - interval '15 seconds' into is_hanging;
             -- The origin's own drop_idle_publisher misses a connection that has never sent a frame.
             update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
             where show_id = t.show_id and is_hanging;
-            update stage.streams u set state = stage.state_with_encoder(u.state, s.starts_at) from tickets.v_shows s
-            where u.show_id = t.show_id and s.show_id = t.show_id and not is_hanging and u.state in ('waiting', 'away');
+            update stage.streams set state = stage.state_with_encoder(state)
+            where show_id = t.show_id and not is_hanging and state in ('waiting', 'away');
         elsif t.encoder_since < asked_at - interval '5 seconds' then
             update stage.streams set state = stage.state_without_encoder(state)
             where show_id = t.show_id and encoder_id is not null;
@@ -203,8 +207,8 @@ create view judged_arrivals as
         round(keyframe_seconds::numeric, 1)::double precision as keyframe_seconds, round(peak_db)::integer as peak_db,
         array_remove(array[
             case when video_codec <> 'H264' then 'video_codec' when has_rare_video_profile then 'video_profile' end,
-            case when keyframe_seconds >= 1.5 or keyframe_seconds is null and video_codec = 'H264'
-                and t.encoder_since < now() - interval '15 seconds' then 'rare_keyframes' end,
+            case when is_slow then 'slow_encoder' end,
+            case when keyframe_seconds > 1 then 'rare_keyframes' end,
             case when least(width, height) > 1080 then 'large_picture' end,
             case when kbit_per_second > 5000 then 'high_bit_rate' end,
             case when audio_codec = '' then 'no_sound' when audio_codec <> 'AAC' then 'audio_codec'

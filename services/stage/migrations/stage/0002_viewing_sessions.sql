@@ -236,9 +236,10 @@ end $$;
 -- One request of an edge is the access check, the heartbeat and the count of minutes. The arrays hold one request at
 -- each position. Returns a row for each request that is not rejected: its position, from 1, and whether the stream has
 -- anything for this viewer now. `device_slot` names one of the devices that the user may have at once, so a new token
--- or viewing session brings no new allowance of connections.
+-- or viewing session brings no new allowance of connections. Segments are named by their start in ms since 1970, and
+-- those before `first_segment` belong to the private preview.
 create function authorize_edge_requests(hashes bytea[], shows uuid[], purposes text[], networks text[], programs text[])
-returns table (nth bigint, is_open boolean, device_slot text) language plpgsql
+returns table (nth bigint, is_open boolean, device_slot text, first_segment bigint) language plpgsql
 set enable_seqscan = off as $$ -- the cached plans may date from the minute before a show, when the tables were empty
 declare
     q record;
@@ -249,7 +250,7 @@ begin
     -- All viewing sessions first and the minutes after them, each in one order: instances can't deadlock.
     perform from stage.viewings where token_hash = any(hashes) order by viewing_id for no key update;
     for q in
-        select a.*, w.viewing_id, s.state, s.ended_at
+        select a.*, w.viewing_id, s.state, s.began_at, s.ended_at
         from unnest(hashes, shows, purposes, networks, programs) with ordinality a (token_hash, show_id, purpose, network, program, nth)
             join stage.viewings w using (token_hash, show_id) join stage.streams s using (show_id)
         where w.token_hash = any(hashes) and w.ended is null order by show_id, w.user_id, a.nth
@@ -281,6 +282,7 @@ begin
         -- The video is some seconds behind, so the last seconds arrive after the end.
         is_open := q.purpose in ('chat', 'recording') or v.is_staff or q.state in ('live', 'away')
             or (q.ended_at > now() - interval '5 seconds') is true;
+        first_segment := case when v.is_staff then 0 else coalesce(ceil(extract(epoch from q.began_at) * 1000), 9999999999999) end;
         return next;
     end loop;
 end $$;

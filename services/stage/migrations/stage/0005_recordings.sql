@@ -72,8 +72,10 @@ $$;
 
 -- The times whose segments a show's recording still needs, in seconds since 1970. Segments of a show that is unknown
 -- here, as after a restored backup, are kept for a week.
-create function times_to_record(show uuid) returns table (begins float8, ends float8) language sql stable as $$
-    select extract(epoch from lower(t))::float8, extract(epoch from coalesce(upper(t), now() + interval '1 day'))::float8
+create function times_to_record(show uuid) returns table (begins float8, ends float8, follows_preview boolean)
+language sql stable as $$
+    select extract(epoch from lower(t))::float8, extract(epoch from coalesce(upper(t), now() + interval '1 day'))::float8,
+        exists (select from stage.stream_states where show_id = show and at = lower(t) and state = 'live')
     from unnest(case when exists (select from stage.streams where show_id = show) then stage.aired_times(show)
             else tstzmultirange(tstzrange(now() - interval '7 days', null)) end
         - stage.paused_times()

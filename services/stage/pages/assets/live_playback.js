@@ -5,6 +5,7 @@ const STALL_TIMEOUT_MS = 2_000; // video that is frozen for this long has stalle
 const START_TIMEOUT_MS = 10_000; // the same before the first frame
 const INITIAL_BUFFER = 1.5; // segments between the playlist's end and the video; hls.js adds one after a short stall
 const MAX_BUFFER = 3.5;
+const NATIVE_BUFFER = 3; // of a browser's own player (RFC 8216, 6.3.3)
 
 const sleep = (ms) => new Promise((done) => { setTimeout(done, ms); });
 const segmentNumber = (segment) => Number(/(\d+)\.ts$/.exec(segment)[1]); // the origin's clock, so the numbers only grow
@@ -119,13 +120,18 @@ export class LivePlayback {
     return false;
   }
 
-  // The segments since the encoder connected last.
+  // The segments since the encoder connected last. None while a player would begin in the private preview.
   async #latestSegments() {
     try {
       const response = await fetch(`${this.session.base}index.m3u8`, { signal: AbortSignal.timeout?.(3_000) });
       if (response.status === 403) await this.session.handleDenied(response.url);
       const playlist = response.ok ? await response.text() : '';
-      return (playlist.split('#EXT-X-DISCONTINUITY\n').at(-1).match(/^\d+\.ts$/gm) ?? []).map(segmentNumber);
+      const segments = [...playlist.split('#EXT-X-DISCONTINUITY\n').at(-1).matchAll(/^#EXTINF:([\d.]+).*\n(\d+)\.ts$/gm)]
+        .map(([, seconds, number]) => ({ seconds: Number(seconds), number: Number(number) }));
+      const allowed = segments.filter(({ number }) => number >= Number(response.headers.get('X-First-Segment')));
+      const holdBack = (this.Hls ? this.#bufferSegments : NATIVE_BUFFER) * /TARGETDURATION:(\d+)/.exec(playlist)?.[1];
+      const isTooEarly = allowed.length < segments.length && allowed.reduce((sum, { seconds }) => sum + seconds, 0) < holdBack;
+      return isTooEarly ? [] : allowed.map(({ number }) => number);
     } catch {
       return []; // no network, or no edge
     }

@@ -75,6 +75,7 @@ struct edge_auth_decision
 {
     edge_auth_status status = edge_auth_status::unavailable;
     std::string device_slot{}; // edges count open requests under this name; empty if denied
+    std::int64_t first_segment = 0; // segments with a lower number belong to the private preview
 };
 
 // Returns a decision for each request, and records the heartbeat and watch time. One statement.

@@ -14,7 +14,7 @@
 namespace coursegate::stage {
 
 BOOST_DESCRIBE_STRUCT(recorder_status, (), (is_paused, has_files_work, has_notices, has_upload))
-BOOST_DESCRIBE_STRUCT(time_span, (), (begins, ends))
+BOOST_DESCRIBE_STRUCT(aired_span, (), (begins, ends, follows_preview))
 BOOST_DESCRIBE_STRUCT(recording_files, (), (show_id, version))
 BOOST_DESCRIBE_STRUCT(concat_job, (), (show_id, version, next_version, tries))
 BOOST_DESCRIBE_STRUCT(upload_job, (), (show_id, version, upload_url))
@@ -122,9 +122,9 @@ recorder_status poll_recorder_status(db::transaction& tx, int hours_left, bool i
     return db::read<recorder_status>(tx.exec(select_recorder_status, hours_left, is_full, has_space)[0]);
 }
 
-std::vector<time_span> recording_time_spans(db::transaction& tx, const base::uuid& show_id)
+std::vector<aired_span> recording_time_spans(db::transaction& tx, const base::uuid& show_id)
 {
-    return db::read_all<time_span>(tx.exec(select_times_to_record, show_id));
+    return db::read_all<aired_span>(tx.exec(select_times_to_record, show_id));
 }
 
 std::vector<recording_files> recordings_to_clean_up(db::transaction& tx)
@@ -144,7 +144,7 @@ std::optional<concat_job> claim_concat_job(db::transaction& tx)
     if (job) { // the stream may be live again
         job->times = recording_time_spans(tx, job->show_id);
         std::erase_if(
-            job->times, [&](const time_span& t) { return t.begins > db::get<double>(rows[0], "over_at"); });
+            job->times, [&](const aired_span& t) { return t.begins > db::get<double>(rows[0], "over_at"); });
     }
     return job;
 }

@@ -23,7 +23,7 @@ struct recorder_status
 recorder_status poll_recorder_status(db::transaction& tx, int hours_left, bool is_full, bool has_space);
 
 // The wall-clock times whose segments the show's recording still needs.
-std::vector<time_span> recording_time_spans(db::transaction& tx, const base::uuid& show_id);
+std::vector<aired_span> recording_time_spans(db::transaction& tx, const base::uuid& show_id);
 
 struct recording_files
 {
@@ -39,7 +39,7 @@ struct concat_job
     std::optional<base::uuid> version{}; // the recording from before the stream was opened again
     base::uuid next_version{};
     int tries = 0; // this one included
-    std::vector<time_span> times{};
+    std::vector<aired_span> times{};
 };
 // Also reclaims a job interrupted by a crash.
 std::optional<concat_job> claim_concat_job(db::transaction& tx);

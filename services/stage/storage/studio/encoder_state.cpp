@@ -14,12 +14,13 @@ namespace coursegate::stage {
 
 BOOST_DESCRIBE_STRUCT(rtmp_publisher, (),
     (name, client_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, bytes,
-        keyframe_seconds, has_rare_video_profile, has_rare_audio_format))
+        has_rare_video_profile, has_rare_audio_format))
+BOOST_DESCRIBE_STRUCT(encoder_timing, (), (keyframe_seconds, lag_seconds, is_slow, last_segment_ms))
 
 namespace {
 
 constexpr db::statement update_encoder_connected{"stage.update_encoder_connected", R"(
-    update stage.streams set encoder_id = $2, encoder_since = now(), state = stage.state_with_encoder(state, $3)
+    update stage.streams set encoder_id = $2, encoder_since = now(), state = stage.state_with_encoder(state)
     where show_id = $1)"};
 constexpr db::statement delete_encoder_stats{
     "stage.delete_arrival", "delete from stage.arrivals where show_id = $1"};
@@ -30,8 +31,10 @@ constexpr db::statement select_advance{
     "stage.advance_stream_states", "select stage.advance_stream_states(), now()"};
 constexpr db::statement select_current_streams{
     "stage.select_near_streams", "select state, count(*) as n from stage.current_streams() group by state"};
-constexpr db::statement select_encoders{"stage.select_encoders",
-    "select show_id, encoder_since from stage.streams where encoder_since is not null"};
+constexpr db::statement select_encoders{"stage.select_encoders", R"(
+    select show_id, encoder_since, encoder_id, keyframe_seconds, coalesce(lag_seconds, 0) as lag_seconds,
+        is_slow is true as is_slow, coalesce(last_segment_ms, 0) as last_segment_ms
+    from stage.streams left join stage.arrivals using (show_id) where encoder_since is not null)"};
 constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notified", R"(
     with told as (
         update stage.streams set told_away_since = state_since
@@ -96,10 +99,10 @@ bool authorize_encoder(db::transaction& tx, const base::keyring& keys, const bas
 {
     if (!is_stream_key_valid(tx, keys, show_id, secret)) // an unauthorized caller takes no lock
         return false;
-    const auto s = lock_stream(tx, show_id);
+    lock_stream(tx, show_id);
     if (!is_stream_key_valid(tx, keys, show_id, secret)) // the key may have changed before the lock was had
         return false;
-    tx.exec(update_encoder_connected, show_id, client_id, s.starts_at);
+    tx.exec(update_encoder_connected, show_id, client_id);
     tx.exec(delete_encoder_stats, show_id);
     tx.wake_after_commit(encoders_changed);
     return true;
@@ -116,17 +119,23 @@ streams_snapshot advance_stream_states(db::transaction& tx)
     for (const auto& row : tx.exec(select_current_streams))
         out.counts_by_state[db::get<std::string>(row, "state")] = db::get<std::int64_t>(row, "n");
     for (const auto& row : tx.exec(select_encoders))
-        out.encoders[db::get<std::string>(row, "show_id")] = db::get<base::time_point>(row, "encoder_since");
+        out.encoders[db::get<std::string>(row, "show_id")] = {db::get<base::time_point>(row, "encoder_since"),
+            db::get_optional<std::int64_t>(row, "encoder_id"), db::read<encoder_timing>(row)};
     if (out.counts_by_state.contains("away"))
         notify_signal_loss(tx);
     return out;
 }
 
 std::vector<rtmp_publisher> reconcile_with_origin(
-    db::transaction& tx, const std::vector<rtmp_publisher>& seen, base::time_point asked_at)
+    db::transaction& tx, const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings, base::time_point asked_at)
 {
+    auto arrivals = nlohmann::json::array();
+    for (const auto& one : seen) {
+        arrivals.push_back(site::json_of(one));
+        arrivals.back().update(site::json_of(timings[one.name]));
+    }
     std::vector<rtmp_publisher> out;
-    for (const auto& row : tx.exec(call_reconcile_with_origin, site::json_of(seen).dump(), asked_at))
+    for (const auto& row : tx.exec(call_reconcile_with_origin, arrivals.dump(), asked_at))
         out.push_back({db::get<std::string>(row, "name"), db::get<std::int64_t>(row, "client_id")});
     return out;
 }

@@ -2,6 +2,7 @@
 // is idempotent and safe to run in several instances.
 #pragma once
 
+#include "domain/studio/encoder_timing.hpp"
 #include "domain/studio/origin_responses.hpp"
 
 #include "coursegate/base/clock.hpp"
@@ -11,6 +12,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,19 +30,27 @@ bool authorize_encoder(db::transaction& tx, const base::keyring& keys, const bas
 // A connection has closed. Changes nothing unless the connection is the stream's present encoder.
 void record_encoder_disconnect(db::transaction& tx, const base::uuid& show_id, std::int64_t client_id);
 
+struct known_encoder
+{
+    base::time_point encoder_since{};         // since when the origin may have one
+    std::optional<std::int64_t> encoder_id{}; // the connection that `timing` describes
+    encoder_timing timing{};
+};
+
 struct streams_snapshot
 {
     base::time_point now{};                                // by the database's clock
     std::map<std::string, std::int64_t> counts_by_state{}; // how many streams run or begin soon, by state
-    std::map<std::string, base::time_point> encoders{}; // by stream name: since when the origin may have one
+    std::map<std::string, known_encoder> encoders{}; // by stream name
 };
 
 // Applies transitions caused by time and by changes to shows, and notifies staff of a long signal loss.
 streams_snapshot advance_stream_states(db::transaction& tx);
 
-// `asked_at` is a time before /stat was asked. Returns the connections that may not send.
-std::vector<rtmp_publisher> reconcile_with_origin(
-    db::transaction& tx, const std::vector<rtmp_publisher>& seen, base::time_point asked_at);
+// `asked_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may not
+// send.
+std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx, const std::vector<rtmp_publisher>& seen,
+    std::map<std::string, encoder_timing> timings, base::time_point asked_at);
 void record_origin_outage(db::transaction& tx);
 
 // The names of up to four streams whose sound is due to be measured. No other instance gets them meanwhile.

@@ -19,7 +19,7 @@ bool may_reopen_stream(
 // The actions. `s` is locked (lock_stream_for_staff). Each writes an audit row, and throws `request_error` (conflict,
 // "stream_state") if the state does not allow the action. An action whose result holds already does nothing.
 using stream_action = void(db::transaction& tx, const site::actor& by, const stream& s);
-stream_action start_stream;     // a rehearsal becomes live
+stream_action start_stream;     // the private preview becomes live
 stream_action end_stream;       // the key ends, and the encoder is dropped
 stream_action reopen_stream;    // the stream waits for an encoder again
 stream_action reset_stream_key; // also drops the encoder, which would otherwise reconnect
