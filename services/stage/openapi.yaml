@@ -618,6 +618,15 @@ paths:
               additionalProperties: false
               properties:
                 product_id: {type: string, nullable: true, format: uuid, description: One of `products`. Null hides the card.}
+                code_id: {type: string, format: uuid, description: An existing promo code that the card applies.}
+                percent:
+                  type: integer
+                  minimum: 1
+                  maximum: 100
+                  description: >-
+                    With `minutes`, instead of `code_id`: creates a promo code for the product, with the permissions that
+                    promo codes need. The card appears when the code exists, usually within a second.
+                minutes: {type: integer, minimum: 1, maximum: 43200, description: How long the new code is valid. Its end is rounded up to a whole minute.}
                 takes_thanks: {type: boolean}
             example: {takes_thanks: false}
       responses:
@@ -649,7 +658,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [offer], properties: {offer: {$ref: '#/components/schemas/StreamOffer'}}}
-              example: {offer: {title: The whole course, path: '/shop/0b6f1a52-7c1e-4f0a-9d55-3f2a8c7e6b10?from=live-42', prices: {RUB: '5000.00'}, places_left: 12}}
+              example: {offer: {title: The whole course, path: '/shop/0b6f1a52-7c1e-4f0a-9d55-3f2a8c7e6b10?from=live-42', prices: {RUB: '5000.00'}, places_left: 12, discount: null}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -996,12 +1005,21 @@ components:
       type: object
       nullable: true
       description: Null while no product is shown, or the product is off sale.
-      required: [title, path, prices, places_left]
+      required: [title, path, prices, places_left, discount]
       properties:
         title: {type: string}
         path: {type: string, description: "The product's page, with `from=live-<number>`."}
         prices: {type: object, additionalProperties: {type: string}, description: A decimal for each currency that can be paid.}
         places_left: {type: integer, nullable: true, description: Null for an unlimited product.}
+        discount:
+          type: object
+          nullable: true
+          description: Null unless the offer has a promo code that is valid now. Append `&code=` with the code to `path`.
+          required: [code, prices, until]
+          properties:
+            code: {type: string}
+            prices: {type: object, additionalProperties: {type: string}, description: The discounted prices in the currencies that the code applies to.}
+            until: {type: string, nullable: true, format: date-time}
     StreamSales:
       type: object
       required: [offer, products, takes_thanks, orders]

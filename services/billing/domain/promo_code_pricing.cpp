@@ -1,21 +1,13 @@
 #include "domain/promo_code_pricing.hpp"
 
+#include "coursegate/base/discount.hpp"
 #include "coursegate/input/uppercase.hpp"
-
-#include <algorithm>
 
 namespace coursegate::billing {
 
 std::string normalize_promo_code(std::string_view entered)
 {
     return input::normalize_uppercase(entered);
-}
-
-money discounted_price(const money& price, int percent, const std::optional<money>& less)
-{
-    if (less)
-        return {std::max<std::int64_t>(0, price.parts - less->parts), price.currency};
-    return {price.parts * (100 - percent) / 100, price.currency};
 }
 
 price_result apply_promo_code(const money& price, const promo_terms& c, int quantity)
@@ -30,7 +22,8 @@ price_result apply_promo_code(const money& price, const promo_terms& c, int quan
         return {order_error::code_sold_out, price};
     const money cheaper{price.parts / (discounts_one_item_only(c) ? quantity : 1), price.currency};
     const auto others = price.parts - cheaper.parts;
-    return {std::nullopt, {others + discounted_price(cheaper, c.percent, c.less).parts, price.currency}};
+    return {
+        std::nullopt, {others + base::discounted_price(cheaper, c.percent, c.less).parts, price.currency}};
 }
 
 } // namespace coursegate::billing

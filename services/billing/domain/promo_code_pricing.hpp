@@ -13,9 +13,6 @@ namespace coursegate::billing {
 // Normalizes a code to its stored form: "весна 5" and "ВЕСНА5" are the same code.
 std::string normalize_promo_code(std::string_view entered);
 
-// The price reduced by `less` if given, else by `percent`; never below 0. Rounds down, in the buyer's favour.
-money discounted_price(const money& price, int percent, const std::optional<money>& less);
-
 // Why an order is rejected.
 enum class order_error
 {

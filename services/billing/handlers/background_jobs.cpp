@@ -92,6 +92,7 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     daemon.subscriptions().on<events::free_order_requested>(
         "billing.listings", "billing.on_free_order_requested", on_free_order_requested{db});
     daemon.run_periodically(5s, "listings", [&db] { return sync_listings_and_eligibility(db); });
+    daemon.run_periodically(30s, "requested-codes", [&db] { return create_requested_codes(db); });
     daemon.run_periodically(10s, "ledger", [&db] { return run_ledger_check(db); });
     daemon.run_periodically(10s, "unsettled", [&db] { return update_unsettled_metrics(db); });
     daemon.run_periodically(10min, "remind", [&db] {

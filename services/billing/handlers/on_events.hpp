@@ -4,6 +4,7 @@
 #include "storage/entitlements.hpp"
 #include "storage/guest_orders.hpp"
 #include "storage/listing_product_sync.hpp"
+#include "storage/requested_codes.hpp"
 #include "storage/returned_item_refunds.hpp"
 
 #include "coursegate/db/transact_each.hpp"
@@ -51,6 +52,13 @@ struct on_goods_returned
     }
 };
 
+// A request stays pending until its code is committed, so a crash neither loses nor doubles a code.
+inline async::task<void> create_requested_codes(db::pool& db)
+{
+    const auto pending = co_await db.read_once(pending_code_requests);
+    co_await db::transact_each(db, pending, "could not create a requested promo code", create_requested_code);
+}
+
 // After a crash before COMMIT the event is redelivered; after COMMIT a redelivery changes nothing.
 struct on_listings_changed
 {
@@ -60,6 +68,7 @@ struct on_listings_changed
     {
         auto body = [&](db::transaction& tx) { sync_listings(tx, e.course_id); };
         co_await db.transact(body);
+        co_await create_requested_codes(db);
         co_return events::verdict::ack();
     }
 };

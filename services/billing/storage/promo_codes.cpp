@@ -4,6 +4,7 @@
 #include "storage/provider_account_rows.hpp"
 #include "storage/shop_quotas.hpp"
 
+#include "coursegate/base/discount.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/validation.hpp"
@@ -140,7 +141,7 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
 
 money discounted_price(const money& price, const promo_code& c)
 {
-    return c.less && c.less->currency != price.currency ? price : discounted_price(price, c.percent, c.less);
+    return base::discounted_price(price, c.percent, c.less);
 }
 
 } // namespace coursegate::billing

@@ -4,6 +4,7 @@
 #include "storage/refund_requests.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/site/discount_rights.hpp"
 #include "coursegate/site/free_access.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -14,6 +15,7 @@
 namespace coursegate::billing {
 namespace {
 
+using base::is_below_half_price;
 using texts::say;
 
 constexpr db::statement lock_discounts{
@@ -32,22 +34,24 @@ site::request_error missing_permission_error(right needed)
             : "This action requires the permission `" + name + "`, which the shop owner can grant.");
 }
 
-bool is_below_half_price(const money& paid, const money& full)
-{
-    return paid.parts < full.parts / 2; // 50 % of an odd price is rounded down
-}
-
 bool discounts_over_half(const promo_code& c, const product& p, const money& price)
 {
     return c.product_id.value_or(p.product_id) == p.product_id &&
            is_below_half_price(discounted_price(price, c), price);
 }
 
+std::vector<money> prices_under_code(const promo_code& c, const std::vector<product>& products)
+{
+    std::vector<money> out;
+    for (const auto& p : products)
+        if (c.product_id.value_or(p.product_id) == p.product_id)
+            out.insert(out.end(), p.prices.begin(), p.prices.end());
+    return out;
+}
+
 bool is_large_discount(const promo_code& c, const std::vector<product>& products)
 {
-    return c.percent > 50 || std::ranges::any_of(products, [&](const product& p) {
-        return std::ranges::any_of(p.prices, [&](const money& m) { return discounts_over_half(c, p, m); });
-    });
+    return site::is_large_discount(c.percent, c.less, prices_under_code(c, products));
 }
 
 bool makes_almost_free(const promo_code& c, const product& p, const money& price)
@@ -57,9 +61,7 @@ bool makes_almost_free(const promo_code& c, const product& p, const money& price
 
 bool is_free_code(const promo_code& c, const std::vector<product>& products)
 {
-    return c.percent == 100 || std::ranges::any_of(products, [&](const product& p) {
-        return std::ranges::any_of(p.prices, [&](const money& m) { return makes_almost_free(c, p, m); });
-    });
+    return site::is_free_discount(c.percent, c.less, prices_under_code(c, products));
 }
 
 void authorize_giveaway(const site::visitor& who, const product& p, const std::string& field)

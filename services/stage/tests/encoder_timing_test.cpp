@@ -85,11 +85,16 @@ TEST_CASE("hiccups, breaks and missed readings raise no alarm", "[studio]")
     encoder.send(whole_seconds(3));
     SECTION("the network stands still, and the video catches up")
     {
-        for (const double took : {4.0, 0.0, 0.0, 0.0}) {
+        for (const double took : {4.0, 0.01, 0.01, 0.01}) {
             encoder.add(1, took);
             encoder.read();
             encoder.read();
         }
+    }
+    SECTION("the origin cuts several segments within a millisecond")
+    {
+        for (const double took : {4.0, 0.0, 0.0, 0.0, 1.0})
+            encoder.add(1, took);
     }
     SECTION("an encoder has reconnected")
     {

@@ -146,6 +146,17 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
                 " '{picture,picture,picture}', '{a,a,a}', '{b,b,b}')",
                 "(3,t)", "(2)"},
         });
+    const std::string first_segment = "select first_segment from stage.authorize_edge_requests('{old}',"
+                                      " array[md5('show')::uuid], '{picture}', '{a}', '{b}')";
+    testkit::check_sql_cases(stream, "stage", "select state from stage.streams",
+        {
+            {"viewers begin at “Go live”",
+                insert_viewing_sql() + "update stage.streams set began_at = to_timestamp(1800000000.0005)",
+                first_segment, "(1800000000001)", "(live)"},
+            {"a preview that is ended shows no last seconds",
+                insert_viewing_sql() + rehearsal + ";update stage.streams set state = 'over'", first_segment,
+                "(9999999999999)", "(over)"},
+        });
     const auto paused = insert_viewing_sql() + end_stream_sql("2 hours") + recording +
                         ";update stage.viewings set seen_at = ";
     testkit::check_sql_cases(stream, "stage", "select count(*) from stage.replays",

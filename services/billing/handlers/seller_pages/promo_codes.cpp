@@ -67,6 +67,8 @@ promo_code parse_promo_code_fields(
     if (!entered.most_uses.empty())
         c.most_uses = parse_int_or(entered.most_uses, "most_uses", 0);
     c.most_per_person = parse_int_or(entered.most_per_person, "most_per_person", 1);
+    if (c.until && entered.until == to_form_fields(c, seen_by).until)
+        return c; // the code of a live offer ends in the middle of a day
     c.until.reset();
     if (const auto day = site::parse_day_range(entered.until, seen_by))
         c.until = day->to;

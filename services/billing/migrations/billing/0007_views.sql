@@ -165,6 +165,23 @@ create view v_shop_window as
         from product_contents x where x.product_id = p.product_id) c
     where r.prices is not null and not p.is_restricted and not c.is_paused;
 
+-- A reader shows a code to staff only as far as site/discount_rights.hpp allows. `is_usable`: a new buyer gets the
+-- discount now.
+create view v_promo_codes as
+    select code_id, seller_id, code, percent, amount, currency, product_id, until, created_at,
+        is_on and coalesce(until > now(), true) and coalesce(taken < most_uses, true) as is_usable
+    from codes;
+
+-- Also of products that are not on sale. Amounts are in minor units.
+create view v_prices as select seller_id, product_id, currency, amount from prices join products using (product_id);
+
+-- What a usable code leaves of each price that it applies to, as base::discounted_price() computes it.
+create view v_discounted_prices as
+    select c.code_id, r.product_id, r.currency,
+        greatest(coalesce(r.amount - c.amount, r.amount * (100 - c.percent) / 100), 0) as amount
+    from v_promo_codes c join v_prices r using (seller_id)
+    where c.is_usable and r.amount > 0 and coalesce(c.product_id = r.product_id, true) and coalesce(c.currency = r.currency, true);
+
 -- Orders that came by a link with ?from=, and have been paid. Anybody can put any tag into a link, so a reader names
 -- the seller, too. The amounts are as in v_goods_sales.
 create view v_sales_by_source as

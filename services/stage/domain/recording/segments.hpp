@@ -39,7 +39,8 @@ struct aired_span
 // segment: a cut by time is only as exact as the encoder's clock.
 inline bool crosses_go_live(const recorded_segment& segment, const aired_span& span)
 {
-    return span.follows_preview && segment.written.begins + 1 <= span.begins && span.begins <= segment.written.ends;
+    return span.follows_preview && segment.written.begins + 1 <= span.begins &&
+           span.begins <= segment.written.ends;
 }
 
 // The parts of the segment that lie in `wanted` (ascending), in seconds from the segment's start. The name is up to a

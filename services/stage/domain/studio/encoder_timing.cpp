@@ -20,7 +20,8 @@ constexpr double max_lag_seconds = 4;
 
 // Dropped frames make a long segment now and then, so long ones must fill most of the playlist. The verdict then stays
 // until none is left.
-std::optional<double> judge_keyframes(std::optional<double> before, std::span<const playlist_segment> segments)
+std::optional<double> judge_keyframes(
+    std::optional<double> before, std::span<const playlist_segment> segments)
 {
     std::vector<double> long_ones;
     double long_seconds = 0;
@@ -36,7 +37,8 @@ std::optional<double> judge_keyframes(std::optional<double> before, std::span<co
         std::ranges::sort(long_ones);
         return long_ones[(long_ones.size() - 1) / 2];
     }
-    const bool is_frequent = segments.size() >= 2 && (was_rare ? long_ones.empty() : short_seconds > long_seconds);
+    const bool is_frequent =
+        segments.size() >= 2 && (was_rare ? long_ones.empty() : short_seconds > long_seconds);
     return is_frequent ? std::optional(1.0) : before;
 }
 
@@ -47,7 +49,7 @@ encoder_timing judge_timing(const encoder_timing& before, std::span<const playli
     auto out = before;
     out.keyframe_seconds = judge_keyframes(before.keyframe_seconds, segments);
     for (std::size_t i = 1; i < segments.size(); ++i) {
-        if (segments[i].began_ms <= out.last_segment_ms || segments[i].follows_break)
+        if (segments[i].began_ms <= before.last_segment_ms || segments[i].follows_break)
             continue;
         const double took = static_cast<double>(segments[i].began_ms - segments[i - 1].began_ms) / 1000;
         const double remembered = out.lag_seconds * std::exp(-std::max(took, 0.0) / lag_memory_seconds);

@@ -23,7 +23,7 @@ struct rtmp_publisher
     bool has_rare_video_profile = false; // H.264 with 4:2:2, 4:4:4, 10 bits or lossless coding
     bool has_rare_audio_format = false;  // surround sound, or an AAC profile other than LC and HE
     int kbit_per_second = 0;
-    std::int64_t bytes = 0;                   // since the connection began to send
+    std::int64_t bytes = 0; // since the connection began to send
 };
 
 // nullopt: `xml` is not a /stat response.
@@ -31,8 +31,8 @@ std::optional<std::vector<rtmp_publisher>> parse_publishers(std::string_view xml
 
 struct playlist_segment
 {
-    std::int64_t began_ms = 0; // since 1970; the file is "<began_ms>.ts"
-    double seconds = 0;        // a segment begins at a keyframe, and lasts at least a second
+    std::int64_t began_ms = 0;  // since 1970; the file is "<began_ms>.ts"
+    double seconds = 0;         // a segment begins at a keyframe, and lasts at least a second
     bool follows_break = false; // the video does not continue the segment before
 };
 

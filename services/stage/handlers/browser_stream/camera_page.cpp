@@ -2,6 +2,7 @@
 #include "handlers/browser_stream/relay_worker.hpp"
 #include "handlers/browser_stream/routes.hpp"
 #include "handlers/chat/routes.hpp"
+#include "handlers/sales/routes.hpp"
 #include "storage/browser_stream/ingest_sessions.hpp"
 #include "storage/streams/streams.hpp"
 #include "storage/studio/stream_actions.hpp"
@@ -31,6 +32,9 @@ async::task<http::response> browser_stream_page(
             {"may_film", may_encoder_publish(s, base::now())}};
         std::vector<std::string> scripts{ctx.pages.asset_path("live_camera.js")};
         add_chat_data(tx, ctx, s, who, data, scripts);
+        if (may_encoder_publish(
+                s, base::now())) // this page must stay in the foreground, so it has the offer, too
+            add_sales_data(tx, ctx, s, who, data, scripts);
         auto part = ctx.pages.render_content("live_camera", data, reader_of(who));
         part.is_wide = true;
         part.scripts = std::move(scripts);
@@ -70,7 +74,8 @@ async::task<http::response> receive_video_chunk(
         const auto outcome = may_encoder_publish(s, base::now()) ? accept_chunk(tx, show_id, chunk) : "over";
         if (outcome == "begun")
             audit_stream_action(tx, who.as_actor(request), s, "stream.film");
-        return http::response::json(200, {{"answer", outcome}, {"state", s.state}});
+        return http::response::json(
+            200, {{"answer", outcome}, {"state", s.state}, {"is_late", s.is_late(base::now())}});
     };
     co_return co_await ctx.db.transact(accept);
 }

@@ -61,8 +61,24 @@ async::task<http::response> render_chat_page(
         ctx.pages.render_content("live_chat", data, reader_of(who)), error.empty() ? 200 : 422);
 }
 
+// Staff read the same batches as viewers, so a name's link has only the message's number.
+async::task<http::response> redirect_to_sender(const context& ctx, http::request& request, const visitor& who)
+{
+    const auto number = site::query_reader(request).required_id("sender");
+    auto read = [&](db::transaction& tx) {
+        const auto s = require_stream(tx, site::path_uuid(request, "id"));
+        if (!site::rights_of(who, site::right::students).can_view(s.course_id))
+            throw site::not_found("Event not found.");
+        return message_sender(tx, s, number);
+    };
+    const auto user_id = co_await ctx.db.snapshot(read);
+    co_return http::response::redirect("/admin/students/" + base::to_string(user_id));
+}
+
 async::task<http::response> chat_page(const context& ctx, http::request& request, const visitor& who)
 {
+    if (request.query.get("sender"))
+        return redirect_to_sender(ctx, request, who);
     return render_chat_page(ctx, request, who, "");
 }
 
@@ -179,15 +195,16 @@ void add_chat_data(db::transaction& tx, const context& ctx, const stream& s, con
         return;
     auto chat = load_chat_snapshot(tx, *reader);
     for (auto& m : chat["messages"])
-        m.update(
-            {{"writer", format_sender_name(ctx, m, who.language)}, {"sum", format_tip(m, who.language)}});
+        m.update({{"writer", format_sender_name(ctx, m, who.language)}, {"sum", format_tip(m, who.language)},
+            {"has_contact",
+                m.at("is_staff") == false && (m.at("thanks").is_null() || m.at("name").is_string())}});
     const auto rights = site::rights_of(who, site::right::students);
     const int slow = chat["rules"].value("slow_seconds", 0);
     chat.update({{"show", base::to_string(s.show_id)}, {"once", base::to_string(base::new_uuid())},
         {"is_host", reader->is_staff}, {"is_slow", slow > 0}, {"moderates", rights.can_edit(s.course_id)},
         {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
                       {"speaker", "#"}}},
-        {"error", ""},
+        {"error", ""}, {"links_senders", rights.can_view(s.course_id) && who.auth.signed_in_by != "mini_app"},
         {"downloads", rights.can_view(s.course_id) &&
                           site::rights_of(who, site::right::exports).can_view(s.course_id)}});
     if (rights.can_edit(s.course_id)) {

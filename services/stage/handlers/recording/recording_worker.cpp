@@ -130,12 +130,14 @@ async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segment
     for (const auto& segment : segments) {
         const auto& spans = wanted.at(segment.show_id);
         const bool is_needed = !spans_to_keep(segment, spans).empty();
-        const bool has_preview = std::ranges::any_of(spans, [&](const auto& s) { return crosses_go_live(segment, s); });
+        const bool has_preview =
+            std::ranges::any_of(spans, [&](const auto& s) { return crosses_go_live(segment, s); });
         const bool is_too_large = is_paused || (!is_needed && segment.bytes > max_unneeded_segment_bytes);
         const auto remove = [file = segment.file] { return std::filesystem::remove(file); };
         if (!segment.is_being_written && !is_needed)
             co_await files_->run(remove);
-        else if (segment.is_being_written && (is_too_large || has_preview) && newest.at(segment.show_id) == &segment)
+        else if (segment.is_being_written && (is_too_large || has_preview) &&
+                 newest.at(segment.show_id) == &segment)
             co_await origin_.get(
                 "/control/record/stop?app=live&rec=&name=" + base::to_string(segment.show_id));
     }

@@ -25,6 +25,9 @@ void add_sales_data(db::transaction& tx, const context& ctx, const stream& s, co
 std::vector<site::inner_route> viewer_sales_routes(const context& ctx);
 std::vector<site::inner_route> staff_sales_routes(const context& ctx);
 
+// load_current_offer() as `who` reads it: the prices in one currency, and the deadline.
+nlohmann::json offer_card_data(
+    const context& ctx, const stream& s, const nlohmann::json& offer, const visitor& who);
 // load_current_offer() for the API, with the prices as decimals.
 nlohmann::json offer_json(db::transaction& tx, const base::uuid& show_id);
 

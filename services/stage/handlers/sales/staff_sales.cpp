@@ -1,4 +1,4 @@
-// The studio's sales panel: offer buttons, the tip setting, and incoming orders.
+// The studio's sales panel: the offer's form, the tip setting, and incoming orders.
 #include "handlers/event_header.hpp"
 #include "handlers/sales/routes.hpp"
 #include "storage/sales/offers.hpp"
@@ -74,6 +74,20 @@ void update_tip_setting(
     set_tips_enabled(tx, by, s, is_on);
 }
 
+// The form always sends `minutes`, which counts only with a percentage.
+offer_discount parse_discount_fields(
+    const std::string& code_id, const std::string& percent, const std::string& minutes)
+{
+    offer_discount out;
+    if (!code_id.empty())
+        out.code_id = site::validate_uuid(code_id, "code_id");
+    if (!percent.empty()) {
+        out.percent = static_cast<int>(site::validate_number(percent, "percent", 0, 1'000'000));
+        out.minutes = static_cast<int>(site::validate_number(minutes, "minutes", 1, max_discount_minutes));
+    }
+    return out;
+}
+
 // The form has `product_id` (empty: take the card down) or `thanks`. Each sets a state, so the form is idempotent.
 async::task<http::response> handle_sales_form(const context& ctx, http::request& request, const visitor& who)
 {
@@ -81,6 +95,9 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
     auto f = site::submitted_form(request);
     const auto thanks = f.text_if_sent("thanks");
     const auto product = thanks ? std::string() : f.text("product_id");
+    const auto code_id = f.text_or("code_id", "");
+    const auto percent = f.text_or("percent", "");
+    const auto minutes = f.text_or("minutes", "");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string studio_path;
@@ -91,9 +108,11 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
             throw site::invalid("thanks", "Must be on or off.");
         if (thanks)
             update_tip_setting(tx, ctx, by, s, *thanks == "on");
+        else if (product.empty())
+            hide_offer(tx, by, s);
         else
-            set_displayed_offer(tx, by, s,
-                product.empty() ? std::nullopt : std::optional(site::validate_uuid(product, "product_id")));
+            show_offer(tx, who, by, s, site::validate_uuid(product, "product_id"),
+                parse_discount_fields(code_id, percent, minutes));
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
     if (!error.empty())
@@ -129,18 +148,54 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
     site::body_reader body(request);
     const auto product = body.nullable_text("product_id");
     const auto takes_thanks = body.optional_flag("takes_thanks");
+    const offer_discount discount{body.optional_text("code_id", site::validate_uuid),
+        body.optional_integer("percent", 1, 100), body.optional_integer("minutes", 1, max_discount_minutes)};
     body.reject_unread_fields();
+    if ((discount.code_id || discount.percent || discount.minutes) && !(product && *product))
+        throw site::invalid("product_id", "A discount needs a product.");
     const auto by = who.as_actor(request);
     auto change = [&](db::transaction& tx) {
         const auto s = lock_stream_for_staff(tx, who, show_id);
-        if (product)
-            set_displayed_offer(tx, by, s,
-                *product ? std::optional(site::validate_uuid(**product, "product_id")) : std::nullopt);
+        if (product && *product)
+            show_offer(tx, who, by, s, site::validate_uuid(**product, "product_id"), discount);
+        else if (product)
+            hide_offer(tx, by, s);
         if (takes_thanks)
             update_tip_setting(tx, ctx, by, s, *takes_thanks);
         return site::json_response(200, sales_json(tx, s));
     };
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+}
+
+nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator& tr, const stream& s,
+    const visitor& who, const std::vector<offerable_product>& products)
+{
+    using texts::say;
+    nlohmann::json form{
+        {"products", site::json_of(products)}, {"may_discount", may_give_discounts(tx, who, s)}};
+    for (const int minutes : {15, 30, 60, 3 * 60, 24 * 60, 48 * 60, 72 * 60})
+        form["durations"].push_back({{"minutes", minutes}, {"is_chosen", minutes == 30},
+            {"label", minutes < 60 ? tr.plural(say("{n} minute"), say("{n} minutes"), minutes)
+                                   : tr.plural(say("{n} hour"), say("{n} hours"), minutes / 60)}});
+    for (const auto& c : offerable_codes(tx, who, s))
+        form["codes"].push_back({{"code_id", base::to_string(c.code_id)}, {"code", c.code},
+            {"label",
+                c.less ? tr.text(say("{amount} off"), {{"amount", base::format_money(*c.less, who.language)}})
+                       : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}})}});
+    form["has_codes"] = form.contains("codes");
+    return form;
+}
+
+nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+    const offerable_product& shown)
+{
+    const auto offer = load_current_offer(tx, s.show_id);
+    const auto code_state = offer_code_state(tx, s.show_id);
+    auto out = offer_card_data(ctx, s, offer, who);
+    out.update({{"product", shown.title}, {"is_on_sale", shown.is_on_sale},
+        {"is_code_pending", code_state == "pending"},
+        {"is_discount_over", code_state == "set" && !offer.is_null() && offer.at("discount").is_null()}});
+    return out;
 }
 
 } // namespace
@@ -158,13 +213,11 @@ void add_sales_data(db::transaction& tx, const context& ctx, const stream& s, co
         {"bought", order_totals_view(orders, false, who.language)},
         {"thanked", order_totals_view(orders, true, who.language)}, {"has_orders", !orders.empty()},
         {"error", ""}};
-    const bool is_shown = std::ranges::any_of(products, &offerable_product::is_shown);
-    for (const auto& p : products)
-        if (p.is_shown || (!is_shown && &p == &products.front()))
-            sales["first"] = site::json_of(p);
-        else
-            sales["others"].push_back(site::json_of(p));
-    sales["has_others"] = sales.contains("others");
+    if (const auto shown = std::ranges::find_if(products, &offerable_product::is_shown);
+        shown != products.end())
+        sales["shown"] = shown_offer_data(tx, ctx, s, who, *shown);
+    else if (!products.empty() && rights_of(who).can_edit(s.course_id))
+        sales["form"] = offer_form_data(tx, tr, s, who, products);
     for (std::size_t i = 0; i < std::min(orders.size(), max_listed_orders); ++i)
         sales["orders"].push_back({{"what", orders[i].title}, {"is_thanks", orders[i].is_thanks},
             {"at", tr.format_time(orders[i].paid_at)}, {"is_refunded", orders[i].refunded > 0},

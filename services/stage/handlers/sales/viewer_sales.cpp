@@ -9,8 +9,10 @@
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -47,26 +49,6 @@ nlohmann::json offer_unless_redundant(const nlohmann::json& offer, const std::ve
         if (!offer.is_null() && offer.at("path").get<std::string>().starts_with(path))
             return nullptr;
     return offer;
-}
-
-// live_offer.js builds the same card from a batch.
-nlohmann::json offer_card_data(const context& ctx, const nlohmann::json& offer, const visitor& who)
-{
-    nlohmann::json card{
-        {"is_shown", !offer.is_null()}, {"offer", offer.dump()}, {"currencies", preferred_currencies(who)}};
-    if (offer.is_null())
-        return card;
-    const auto& left = offer.at("places_left");
-    card.update({{"product", offer.at("title")}, {"product_path", offer.at("path")},
-        {"is_sold_out", left == 0}, {"places", left.is_null() || left == 0 ? std::string() : left.dump()}});
-    for (const auto& currency : preferred_currencies(who))
-        if (offer.at("prices").contains(currency)) {
-            const auto price = offer_price(offer, currency);
-            card["price"] = price.parts == 0 ? ctx.pages.text(who.language, texts::say("Free"))
-                                             : base::format_money(price, who.language);
-            break;
-        }
-    return card;
 }
 
 // Null if the viewer can't send tips. The form of a closed chat is hidden until a batch opens the chat.
@@ -151,16 +133,57 @@ async::task<http::response> prepare_tip_route(const context& ctx, http::request&
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, write);
 }
 
+nlohmann::json decimal_prices(const nlohmann::json& offer)
+{
+    auto out = nlohmann::json::object();
+    for (const auto& price : offer.at("prices").items())
+        out[price.key()] = base::to_decimal_string(offer_price(offer, price.key()));
+    return out;
+}
+
 } // namespace
+
+// live_offer.js builds the same card from a batch.
+nlohmann::json offer_card_data(
+    const context& ctx, const stream& s, const nlohmann::json& offer, const visitor& who)
+{
+    const auto currencies = preferred_currencies(who);
+    nlohmann::json card{{"is_shown", !offer.is_null()}, {"offer", offer.dump()}, {"currencies", currencies},
+        {"now", base::to_iso8601(base::now())}};
+    if (offer.is_null())
+        return card;
+    const site::page_translator tr(ctx.pages, who);
+    const auto currency =
+        std::ranges::find_if(currencies, [&](const auto& c) { return offer.at("prices").contains(c); });
+    const auto price_in = [&](const nlohmann::json& priced) {
+        const auto price = offer_price(priced, *currency);
+        return price.parts == 0 ? tr.text(texts::say("Free")) : base::format_money(price, who.language);
+    };
+    const auto& left = offer.at("places_left");
+    card.update({{"product", offer.at("title")}, {"product_path", offer.at("path")},
+        {"price", price_in(offer)}, {"is_sold_out", left == 0},
+        {"places", left.is_null() || left == 0 ? std::string() : left.dump()}});
+    const auto& discount = offer.at("discount");
+    if (discount.is_null() || !discount.at("prices").contains(*currency))
+        return card;
+    const auto code = discount.at("code").get<std::string>();
+    card.update({{"code", code}, {"regular_price", price_in(offer)}, {"price", price_in(discount)},
+        {"product_path", offer.at("path").get<std::string>() + "&code=" + base::percent_encode(code)}});
+    if (const auto& until = discount.at("until"); !until.is_null())
+        card["deadline"] =
+            tr.format_event_time(site::validate_time(until.get<std::string>(), "until"), {s.time_zone});
+    return card;
+}
 
 nlohmann::json offer_json(db::transaction& tx, const base::uuid& show_id)
 {
-    const auto offer = load_current_offer(tx, show_id);
-    auto out = offer;
-    if (!offer.is_null())
-        for (const auto& price : offer.at("prices").items())
-            out["prices"][price.key()] = base::to_decimal_string(offer_price(offer, price.key()));
-    return out;
+    auto offer = load_current_offer(tx, show_id);
+    if (offer.is_null())
+        return offer;
+    offer["prices"] = decimal_prices(offer);
+    if (auto& discount = offer["discount"]; !discount.is_null())
+        discount["prices"] = decimal_prices(discount);
+    return offer;
 }
 
 void add_offer_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
@@ -169,7 +192,7 @@ void add_offer_data(db::transaction& tx, const context& ctx, const stream& s, co
     // All viewers share the batches, so the page itself must know which later offers to skip.
     const auto redundant = redundant_product_paths(tx, who.user_id);
     data["money"] =
-        offer_card_data(ctx, offer_unless_redundant(load_current_offer(tx, s.show_id), redundant), who);
+        offer_card_data(ctx, s, offer_unless_redundant(load_current_offer(tx, s.show_id), redundant), who);
     data["money"]["redundant"] = redundant;
     data["money"]["pays_in_stars"] = pays_in_stars(who);
     data["money"]["thanks"] = tip_form_data(tx, s, who);

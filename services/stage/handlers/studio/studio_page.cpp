@@ -15,7 +15,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <chrono>
 #include <cmath>
 #include <functional>
 #include <string>
@@ -30,15 +29,13 @@ nlohmann::json studio_status_data(
     db::transaction& tx, const context& ctx, const visitor& who, const stream& s)
 {
     const auto now = base::now();
-    const auto reader = reader_of(who);
-    const texts::localizer tr(ctx.pages.translations(), reader, now);
-    const auto goes_live_at = s.starts_at - std::chrono::minutes(30);
     auto out = stream_status_json(tx, s);
     out.update({{"is_" + s.state, true}, {"is_cancelled", s.is_cancelled},
         {"edits", rights_of(who).can_edit(s.course_id)}, {"may_end", may_end_stream(s, now)},
         {"may_reopen", may_reopen_stream(s, now)}, {"takes_encoder", may_encoder_publish(s, now)},
-        {"is_early", now < goes_live_at}, {"early_until", tr.format_event_time(goes_live_at, {s.time_zone})},
-        {"start", tr.format_event_time(s.starts_at, {s.time_zone})}});
+        {"is_late", s.is_late(now) && may_encoder_publish(s, now)}});
+    if (s.is_late(now))
+        out["waiting_viewers"] = count_viewers(tx, s.show_id);
     add_disk_space_data(tx, ctx, s, who, out);
     if (auto& arrival = out["arrival"]; !arrival.is_null()) {
         for (const auto& name : nlohmann::json(arrival["findings"]))

@@ -7,9 +7,18 @@ create table offers (
     product_id uuid not null,
     title text not null, -- when it was shown
     shown_at timestamptz not null default now(),
-    hidden_at timestamptz -- null: the card is below the video now
+    hidden_at timestamptz, -- null: the card is below the video now
+    code_id uuid, -- billing's promo code that the card applies
+    -- These are set if the code is a new one, which billing creates.
+    code text,
+    percent integer,
+    minutes integer,
+    until timestamptz,
+    requested_by text,
+    check (num_nonnulls(code, percent, minutes, until, requested_by) in (0, 5))
 );
 create index offers_by_show on offers (show_id, shown_at);
+create index offers_by_deadline on offers (until);
 create unique index one_offer_at_a_time on offers (show_id) where hidden_at is null;
 
 -- The item that billing sells as tips for a show. The row copies what billing's views need of the show: they are read
@@ -42,19 +51,35 @@ create table told_thanks (
     show_id uuid not null references thanks_items on delete cascade
 );
 
+create view v_requested_codes as
+    select code_id, product_id, code, percent, until, requested_by from offers where until > now();
+
+-- An offer waits for its new code, so that viewers never see it without the discount first.
+create function is_code_pending(o offers) returns boolean language sql stable as $$
+    select (o.until > now()) is true and not exists (select from billing.v_promo_codes where code_id = o.code_id)
+$$;
+
 -- The card below the video, or null: {title, path, prices, places_left}, as billing.v_shop_window has them. The path
--- ends in ?from=live-<number>. In plpgsql, so that a batch without an offer plans nothing of billing's.
+-- ends in ?from=live-<number>. `discount` is {code, prices, until} while billing accepts the offer's promo code, else
+-- null. In plpgsql, so that a batch without an offer plans nothing of billing's.
 create function current_offer(of_show uuid) returns jsonb language plpgsql stable as $$
 declare
-    product uuid := (select product_id from stage.offers where show_id = of_show and hidden_at is null);
+    shown stage.offers := (select o from stage.offers o where show_id = of_show and hidden_at is null);
 begin
-    if product is null then
+    if shown.product_id is null then
+        return null;
+    elsif stage.is_code_pending(shown) then
         return null;
     end if;
     return (select jsonb_build_object('title', w.title, 'path', w.path || '?from=live-' || s.number, 'prices', w.prices,
-            'places_left', w.places_left)
+            'places_left', w.places_left, 'discount', (
+                select jsonb_build_object('code', k.code, 'prices', jsonb_object_agg(d.currency, d.amount),
+                    'until', to_char(k.until at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'))
+                from billing.v_promo_codes k join billing.v_discounted_prices d using (code_id)
+                where k.code_id = shown.code_id and d.product_id = w.product_id and w.prices ? d.currency
+                group by k.code, k.until))
         from tickets.v_shows s join billing.v_seller_courses c using (course_id)
-        join billing.v_shop_window w on w.seller_id = c.seller_id and w.product_id = product where s.show_id = of_show);
+        join billing.v_shop_window w on w.seller_id = c.seller_id and w.product_id = shown.product_id where s.show_id = of_show);
 end $$;
 
 -- The paid orders that a stream generated for its seller, including refunded ones: purchases with from=live-<number>,

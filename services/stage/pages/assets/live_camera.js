@@ -128,6 +128,7 @@ async function keepAwake() {
 function reportStatus(status) {
   root.dataset.status = status;
   showMessage('status', status);
+  part('go-live').hidden = !['rehearsal', 'late'].includes(status);
   part('slow').hidden = !broadcast.isSlow;
   if (broadcast.mark && camera.value !== SCREEN && media) storage.write(root.action, { ...broadcast.mark, at: Date.now() });
   else storage.write(root.action, null);

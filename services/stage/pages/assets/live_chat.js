@@ -44,6 +44,8 @@ class MessageList {
     row.dataset.number = message.number;
     row.classList.toggle('by-staff', message.is_staff);
     row.querySelector('b').textContent = message.name ?? this.chat.dataset.nameless.replace('#', message.speaker);
+    const hasContact = !message.is_staff && (message.name || !message.thanks); // a tip may be anonymous
+    if (hasContact) row.querySelector('.chat-sender')?.setAttribute('href', `${this.chat.dataset.chat}/chat?sender=${message.number}`);
     row.querySelector('.chat-sum').textContent = message.thanks ? formatTip(message.thanks) : '';
     showText(row.querySelector('.chat-words'), message);
     for (const button of row.querySelectorAll('button')) button.value = message.number;

@@ -86,11 +86,12 @@ export class BrowserStream {
         const waiting = new Blob(take.blobs.splice(0).map((blob) => blob.data));
         if (waiting.size > MAX_CHUNK_BYTES) take.blobs.push({ data: waiting.slice(MAX_CHUNK_BYTES), at });
         if (waiting.size === 0 && piece === 0) return await pause(CHUNK_MS);
-        const { answer: response, state } = await this.sendChunk(take, piece, waiting.slice(0, MAX_CHUNK_BYTES), at + MAX_LAG_MS);
+        const { answer: response, state, is_late: isLate } = await this.sendChunk(take, piece, waiting.slice(0, MAX_CHUNK_BYTES), at + MAX_LAG_MS);
         if (waiting.size === 0 || !['begun', 'taken', 'aired'].includes(response)) return response;
         this.mark ??= { filming: take.filming, take: take.number };
         if (response === 'aired') this.failures = 0;
-        this.reportStatus(response === 'aired' && ['live', 'rehearsal'].includes(state) ? state : this.waitingStatus);
+        const isShown = response === 'aired' && ['live', 'rehearsal'].includes(state);
+        this.reportStatus(isShown ? (isLate && 'late') || state : this.waitingStatus);
         if (performance.now() - at > CHUNK_MS) promptSince = performance.now();
         if (this.isSlow && performance.now() - promptSince > RAISE_AFTER_MS) return 'fast';
       }

@@ -14,8 +14,30 @@ function formatPrice(parts, currency) {
   return lang === 'en' && '$€'.includes(sign) ? sign + number : `${number}\u00a0${sign}`;
 }
 
+// Counted by the server's clock, because a device's clock may be wrong.
+function secondsLeft(card, until) {
+  card.clockOffset ??= Date.parse(card.dataset.now) - Date.now();
+  return until ? Math.ceil((Date.parse(until) - Date.now() - card.clockOffset) / 1000) : Infinity;
+}
+
+function formatTimeLeft(seconds) {
+  const two = (n) => String(Math.floor(n)).padStart(2, '0');
+  const hours = Math.floor(seconds / 3600);
+  if (hours > 72) return Math.floor(hours / 24).toLocaleString(document.documentElement.lang, { style: 'unit', unit: 'day', unitDisplay: 'long' });
+  return `${hours > 0 ? `${hours}:` : ''}${two((seconds / 60) % 60)}:${two(seconds % 60)}`;
+}
+
+// The price and link of `currency` now. No batches come below a recording, so the page itself ends the discount.
+function termsOf(card, offer, currency) {
+  const { code, prices = {}, until } = offer.discount ?? {};
+  const left = secondsLeft(card, until);
+  if (!(currency in prices) || left <= 0) return { parts: offer.prices[currency], path: offer.path, code: '', left: Infinity };
+  return { parts: prices[currency], path: `${offer.path}&code=${encodeURIComponent(code)}`, code, left };
+}
+
 function renderCard(card, offer) {
-  if (JSON.parse(card.dataset.offer)?.path !== offer?.path) {
+  const before = JSON.parse(card.dataset.offer);
+  if (before?.path !== offer?.path || (offer?.discount && offer.discount.code !== before.discount?.code)) {
     card.querySelector('[data-purchase]').hidden = true;
     card.open = true; // the viewer has collapsed another offer
   }
@@ -25,15 +47,31 @@ function renderCard(card, offer) {
   const each = (selector, change) => card.querySelectorAll(selector).forEach(change);
   const write = (selector, text) => each(selector, (one) => { if (one.textContent !== text) one.textContent = text; });
   const currency = card.dataset.currencies.split(' ').find((code) => code in offer.prices);
-  const parts = offer.prices[currency];
+  const { parts, path, code, left } = termsOf(card, offer, currency);
   write('[data-product]', offer.title);
   write('[data-price]', parts === 0 ? card.dataset.free : formatPrice(parts, currency));
+  write('[data-regular-price]', formatPrice(offer.prices[currency], currency));
+  write('[role=timer]', left < Infinity ? formatTimeLeft(left) : '');
+  each('[data-discounted]', (one) => { one.hidden = !code; });
+  each('[data-deadline]', (one) => one.remove());
+  each('[data-countdown]', (one) => { one.hidden = left === Infinity; });
   write('[data-places]', String(offer.places_left ?? ''));
-  each('[data-product], [data-terms], [data-buy]', (link) => { link.href = offer.path; });
+  each('[data-product], [data-terms], [data-buy]', (link) => { link.href = path; });
   each('[data-has-places]', (one) => { one.hidden = !offer.places_left; });
   each('[data-sold-out]', (one) => { one.hidden = offer.places_left !== 0; });
   each('[data-on-sale]', (one) => { one.hidden = offer.places_left === 0; });
 }
+
+function tick() {
+  const card = findCard();
+  if (!card) return;
+  secondsLeft(card); // the clock is compared as soon as the card is there
+  const offer = JSON.parse(card.dataset.offer);
+  if (offer?.discount) renderCard(card, offer);
+}
+document.addEventListener('part-shown', tick);
+setInterval(tick, 500);
+tick();
 
 document.addEventListener('live-batch', ({ detail: batch }) => {
   const card = findCard();
@@ -55,15 +93,16 @@ async function awaitInvoice(purchasePath) {
 
 // If billing has anything to say instead of an invoice, the app shows billing's page.
 async function buyWithStars(card, offer) {
-  const { pathname, searchParams } = new URL(offer.path, window.location.href);
+  const { parts, path, code } = termsOf(card, offer, 'XTR');
+  const { pathname, searchParams } = new URL(path, window.location.href);
   const body = new URLSearchParams({
-    csrf: card.dataset.csrf, once: String(Math.random()), way: `stars XTR ${offer.prices.XTR}`, from: searchParams.get('from'),
+    csrf: card.dataset.csrf, once: String(Math.random()), way: `stars XTR ${parts}`, from: searchParams.get('from'), code,
   });
   const purchasePath = (await window.miniApp.request(`/app${pathname}/order`, { method: 'POST', body })).headers.get('Location');
   const invoice = purchasePath && await awaitInvoice(purchasePath);
   if (!card.isConnected) return;
   if (!invoice) {
-    window.miniApp.show(purchasePath ?? offer.path);
+    window.miniApp.show(purchasePath ?? path);
     return;
   }
   const purchase = card.querySelector('[data-purchase]');
@@ -77,11 +116,11 @@ async function buyWithStars(card, offer) {
 document.addEventListener('click', async (event) => {
   const button = event.target.closest('[data-offer] [data-buy]');
   const offer = button && JSON.parse(findCard().dataset.offer);
-  if (!window.miniApp || !offer?.prices.XTR || offer.places_left === 0) return;
+  if (!window.miniApp || !offer || !termsOf(findCard(), offer, 'XTR').parts || offer.places_left === 0) return;
   event.preventDefault();
   event.stopPropagation(); // the app would follow the link
   if (button.hasAttribute('aria-busy')) return;
   button.setAttribute('aria-busy', 'true');
-  await buyWithStars(findCard(), offer).catch(() => window.miniApp.show(offer.path));
+  await buyWithStars(findCard(), offer).catch(() => window.miniApp.show(button.getAttribute('href')));
   button.removeAttribute('aria-busy');
 }, { capture: true });

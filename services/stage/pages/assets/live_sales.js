@@ -5,19 +5,21 @@ const rendered = new Map([...section.querySelectorAll('[data-follows]')].map((pa
 let requestCount = 0; // counts requests, so that a response that comes late is dropped
 let isSending = false;
 
-// Replaces only the parts that have changed, so that a list that the author has opened stays open. False: no such page came.
+// A poll replaces only the parts that have changed on the server, so that what the author has typed stays, and so does
+// the error of a refused form. False: no such page came.
 async function refreshFrom(request) {
   const requestId = (requestCount += 1);
-  const page = new DOMParser().parseFromString(await (await request).text(), 'text/html');
+  const response = await request;
+  const page = new DOMParser().parseFromString(await response.text(), 'text/html');
   const parts = page.querySelectorAll('[data-follows]');
   for (const part of requestId === requestCount ? parts : []) {
     const name = part.dataset.follows;
-    if (rendered.get(name) === part.innerHTML || (name === 'error' && !isSending)) continue;
-    rendered.set(name, part.innerHTML);
+    if (!isSending && rendered.get(name) === part.innerHTML) continue;
+    if (response.ok) rendered.set(name, part.innerHTML);
     const old = section.querySelector(`[data-follows="${name}"]`);
     const hadFocus = old.contains(document.activeElement);
     old.replaceChildren(...part.childNodes);
-    if (hadFocus) (old.querySelector('button') ?? section).focus();
+    if (hadFocus) (old.querySelector('[aria-invalid]') ?? old.querySelector('button') ?? section).focus();
   }
   return parts.length > 0;
 }

@@ -19,6 +19,9 @@ constexpr db::statement update_pinned_message{"stage.update_pinned_message", R"(
     update stage.chats set pinned_number = $2, is_changed = true where show_id = $1 and pinned_number is distinct from $2)"};
 constexpr db::statement select_sender{"stage.select_writer",
     "select user_id, is_staff, hidden_in from stage.messages where show_id = $1 and number = $2::bigint"};
+constexpr db::statement select_named_sender{"stage.select_named_sender", R"(
+    select user_id from stage.messages
+    where show_id = $1 and number = $2::bigint and user_id is not null and not is_staff and not is_anonymous)"};
 constexpr db::statement call_hide_messages{
     "stage.call_hide_messages", "select stage.hide_messages($1, $2, $3) as hidden"};
 constexpr db::statement insert_ban{"stage.insert_ban", R"(
@@ -97,6 +100,14 @@ chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& s,
     site::write_audit(tx, "stage", by, "stream.ban", s.audit_target(), nullptr,
         {{"number", number}, {"ban_id", base::to_string(ban.ban_id)}});
     return ban;
+}
+
+base::uuid message_sender(db::transaction& tx, const stream& s, std::int64_t number)
+{
+    const auto found = tx.exec(select_named_sender, s.show_id, number);
+    if (found.empty())
+        throw site::not_found("Chat message not found.", "sender");
+    return db::get<base::uuid>(found[0], "user_id");
 }
 
 void lift_ban(db::transaction& tx, const site::actor& by, const stream& s, const base::uuid& ban_id)

@@ -46,6 +46,9 @@ void pin_message(
 // Throws `request_error` if there is no such message, or staff wrote it.
 chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number);
 
+// The viewer who wrote the message. Throws `request_error` (not_found) for staff, an anonymous tip or a deleted account.
+base::uuid message_sender(db::transaction& tx, const stream& s, std::int64_t number);
+
 // Does nothing if the course has no such ban. Hidden messages stay hidden.
 void lift_ban(db::transaction& tx, const site::actor& by, const stream& s, const base::uuid& ban_id);
 

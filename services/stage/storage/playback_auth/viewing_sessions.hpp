@@ -74,7 +74,7 @@ enum class edge_auth_status
 struct edge_auth_decision
 {
     edge_auth_status status = edge_auth_status::unavailable;
-    std::string device_slot{}; // edges count open requests under this name; empty if denied
+    std::string device_slot{};      // edges count open requests under this name; empty if denied
     std::int64_t first_segment = 0; // segments with a lower number belong to the private preview
 };
 

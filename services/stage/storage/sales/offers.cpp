@@ -1,6 +1,8 @@
 #include "storage/sales/offers.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/events/listings_changed.hpp"
+#include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -29,13 +31,25 @@ constexpr db::statement select_offerable{"stage.select_offerable", R"(
     order by 3 desc, $2 = any (w.courses) desc nulls last, cardinality(w.courses), w.created_at, product_id)"};
 
 // Also bounds the table.
-constexpr db::statement hide_offer{"stage.hide_offer", R"(
+constexpr db::statement update_offer_hidden{"stage.hide_offer", R"(
     with dropped as (delete from stage.offers where offer_id in (select offer_id from stage.offers
       where show_id = $1 and hidden_at is not null order by offer_id desc offset $2::int - 2))
     update stage.offers set hidden_at = clock_timestamp() where show_id = $1 and hidden_at is null)"};
 
-constexpr db::statement insert_offer{"stage.insert_offer",
-    "insert into stage.offers (show_id, product_id, title, shown_at) values ($1, $2, $3, clock_timestamp())"};
+constexpr db::statement select_code_state{"stage.select_offer_code_state", R"(
+    select coalesce((select case when stage.is_code_pending(o) then 'pending' else 'set' end from stage.offers o
+      where show_id = $1 and hidden_at is null and code_id is not null), 'none') as state)"};
+
+// A form that is sent twice must not make two codes.
+constexpr db::statement select_same_offer{"stage.select_same_offer", R"(
+    select from stage.offers where show_id = $1 and hidden_at is null and product_id = $2 and case when $4::int is null
+      then code_id is not distinct from $3::uuid else (percent, minutes) = ($4, $5::int) and until > now() end)"};
+
+// The deadline is a whole minute, as viewers without JavaScript read it.
+constexpr db::statement insert_offer{"stage.insert_offer", R"(
+    insert into stage.offers (show_id, product_id, title, shown_at, code_id, code, percent, minutes, until, requested_by)
+    values ($1, $2, $3, clock_timestamp(), $4, $5, $6, $7::int,
+      date_trunc('minute', now()) + make_interval(mins => $7::int + 1), $8))"};
 
 constexpr db::statement select_stream_orders{
     "stage.select_stream_orders", "select * from stage.stream_orders($1) order by paid_at desc, order_id"};
@@ -57,25 +71,45 @@ std::vector<offerable_product> offerable_products(db::transaction& tx, const str
     return db::read_all<offerable_product>(tx.exec(select_offerable, s.show_id, s.course_id));
 }
 
-void set_displayed_offer(
-    db::transaction& tx, const site::actor& by, const stream& s, const std::optional<base::uuid>& product_id)
+std::string offer_code_state(db::transaction& tx, const base::uuid& show_id)
 {
-    const auto target = s.audit_target();
-    if (!product_id) {
-        if (tx.exec(hide_offer, s.show_id, max_stored_offers).affected_rows() > 0)
-            site::write_audit(tx, "stage", by, "stream.hide_offer", target, nullptr, {{"title", s.title}});
-        return;
-    }
+    return db::get<std::string>(tx.exec(select_code_state, show_id)[0], "state");
+}
+
+void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& s,
+    const base::uuid& product_id, const offer_discount& discount)
+{
     const auto all = offerable_products(tx, s);
-    const auto chosen = std::ranges::find(all, *product_id, &offerable_product::product_id);
+    const auto chosen = std::ranges::find(all, product_id, &offerable_product::product_id);
     if (chosen == all.end() || !chosen->is_on_sale)
         throw site::validation_error(
             "product_id", texts::say("This product is not currently sold by the seller of this course."));
-    if (chosen->is_shown)
+    authorize_discount(tx, who, s, product_id, discount);
+    if (!tx.exec(
+               select_same_offer, s.show_id, product_id, discount.code_id, discount.percent, discount.minutes)
+            .empty())
         return;
-    tx.exec(hide_offer, s.show_id, max_stored_offers);
-    tx.exec(insert_offer, s.show_id, *product_id, chosen->title);
-    site::write_audit(tx, "stage", by, "stream.show_offer", target, nullptr, {{"title", chosen->title}});
+    auto code_id = discount.code_id;
+    std::optional<std::string> code, requested_by;
+    if (discount.percent) {
+        code_id = base::new_uuid();
+        code =
+            "LIVE-" + base::to_string(*code_id).substr(28); // the random end; billing writes it in capitals
+        requested_by = by.name();
+        outbox::add(tx, "stage", events::listings_changed{s.course_id});
+    }
+    tx.exec(update_offer_hidden, s.show_id, max_stored_offers);
+    tx.exec(insert_offer, s.show_id, product_id, chosen->title, code_id, code, discount.percent,
+        discount.minutes, requested_by);
+    site::write_audit(
+        tx, "stage", by, "stream.show_offer", s.audit_target(), nullptr, {{"title", chosen->title}});
+}
+
+void hide_offer(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (tx.exec(update_offer_hidden, s.show_id, max_stored_offers).affected_rows() > 0)
+        site::write_audit(
+            tx, "stage", by, "stream.hide_offer", s.audit_target(), nullptr, {{"title", s.title}});
 }
 
 std::vector<stream_order> list_stream_orders(db::transaction& tx, const base::uuid& show_id)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/streams/stream.hpp"
+#include "storage/sales/offer_discounts.hpp"
 
 #include "coursegate/base/money.hpp"
 #include "coursegate/db/pool.hpp"
@@ -17,8 +18,8 @@
 
 namespace coursegate::stage {
 
-// The card as batches have it: {title, path, prices: {"RUB": 150000}, places_left}. Null if no product is shown, or
-// billing does not sell the product now.
+// The card as batches have it: {title, path, prices: {"RUB": 150000}, places_left, discount}. Null if no product is
+// shown, billing does not sell the product now, or it has yet to create the offer's promo code.
 nlohmann::json load_current_offer(db::transaction& tx, const base::uuid& show_id);
 
 // The pages of the products that would add nothing for this viewer: "/shop/<id>".
@@ -37,10 +38,16 @@ BOOST_DESCRIBE_STRUCT(offerable_product, (), (product_id, title, is_whole_course
 // What the course's seller sells now, and the product that is shown. The stream's whole course comes first.
 std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& s);
 
-// Replaces the card; nullopt takes the card down. The caller has locked the stream. Throws `request_error` naming
-// "product_id" for a product that the course's seller does not sell now.
-void set_displayed_offer(
-    db::transaction& tx, const site::actor& by, const stream& s, const std::optional<base::uuid>& product_id);
+// "none", "pending" (billing has yet to create it) or "set", for the promo code of the offer that is shown.
+std::string offer_code_state(db::transaction& tx, const base::uuid& show_id);
+
+// Replaces the card, and does nothing if it is the same. The caller has locked the stream. billing creates a new code
+// after the commit. Throws `request_error` naming "product_id" for a product that the course's seller does not sell
+// now, and as authorize_discount().
+void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& s,
+    const base::uuid& product_id, const offer_discount& discount);
+// The offer's promo code stays valid until its end.
+void hide_offer(db::transaction& tx, const site::actor& by, const stream& s);
 
 // A row of the function `stream_orders`.
 struct stream_order

@@ -14,6 +14,8 @@ constexpr db::statement insert_stream_row{"stage.insert_stream_row", R"(
     on conflict do nothing)"};
 constexpr db::statement lock_stream_row{
     "stage.lock_stream_row", "select from stage.streams where show_id = $1 for no key update"};
+constexpr db::statement select_viewer_count{
+    "stage.select_viewer_count", "select stage.viewer_count($1) as n"};
 constexpr db::statement select_key_salt{
     "stage.select_key_salt", "select key_salt from stage.streams where show_id = $1"};
 
@@ -63,6 +65,11 @@ stream lock_stream(db::transaction& tx, const base::uuid& show_id)
     ensure_stream_row(tx, show_id);
     tx.exec(lock_stream_row, show_id);
     return require_stream(tx, show_id);
+}
+
+int count_viewers(db::transaction& tx, const base::uuid& show_id)
+{
+    return db::get<int>(tx.exec(select_viewer_count, show_id).at(0), "n");
 }
 
 bool may_encoder_publish(const stream& s, base::time_point now)

@@ -126,8 +126,9 @@ streams_snapshot advance_stream_states(db::transaction& tx)
     return out;
 }
 
-std::vector<rtmp_publisher> reconcile_with_origin(
-    db::transaction& tx, const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings, base::time_point asked_at)
+std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
+    const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
+    base::time_point asked_at)
 {
     auto arrivals = nlohmann::json::array();
     for (const auto& one : seen) {

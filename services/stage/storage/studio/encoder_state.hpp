@@ -41,7 +41,7 @@ struct streams_snapshot
 {
     base::time_point now{};                                // by the database's clock
     std::map<std::string, std::int64_t> counts_by_state{}; // how many streams run or begin soon, by state
-    std::map<std::string, known_encoder> encoders{}; // by stream name
+    std::map<std::string, known_encoder> encoders{};       // by stream name
 };
 
 // Applies transitions caused by time and by changes to shows, and notifies staff of a long signal loss.
@@ -49,8 +49,9 @@ streams_snapshot advance_stream_states(db::transaction& tx);
 
 // `asked_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may not
 // send.
-std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx, const std::vector<rtmp_publisher>& seen,
-    std::map<std::string, encoder_timing> timings, base::time_point asked_at);
+std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
+    const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
+    base::time_point asked_at);
 void record_origin_outage(db::transaction& tx);
 
 // The names of up to four streams whose sound is due to be measured. No other instance gets them meanwhile.
