@@ -70,6 +70,7 @@ await inBrowser('film', async ({ signedIn }) => {
 
   const figures = {};
   await author.locator('#film-button').click();
+  await author.locator('#film-go-live').click();
   figures.first_picture = await waitUntilVisible();
   await median(params.seconds / 2); // the player catches up
   figures.glass_to_glass = await median(params.seconds);

@@ -1,4 +1,4 @@
-// An author rejects the camera, allows it, goes live with one button, loses a response, reloads the page, and stops.
+// An author rejects the camera, allows it, goes live from the preview, loses a response, reloads the page, and stops.
 // Without https the page says why.
 import assert from 'node:assert/strict';
 import { flags } from './browser.mjs';
@@ -39,6 +39,8 @@ await inBrowser('film', async ({ signedIn, checkPage }) => {
   await page.waitForFunction(() => document.getElementById('film-level').value > 0.2);
   assert.deepEqual(await page.evaluate(() => window.sent), [], 'the sound check sends nothing');
   await page.locator('#film-button').click();
+  await page.locator('#film [data-for=rehearsal]').waitFor();
+  await page.getByRole('button', { name: 'Выйти в эфир' }).click();
   await page.locator('#film [data-for=live]').waitFor();
   await page.waitForFunction(() => window.sent.some((piece) => piece.isRepeated));
   await checkPage(page, 'live');

@@ -43,10 +43,12 @@ await inBrowser('live-money', async ({ signedIn, inMiniApp, checkPage }) => {
   await app.evaluate((path) => window.miniApp.show(path), `/live/${params.show}`);
   await Promise.all([author, viewer, app].map(markVideo));
 
-  await button(author, 'Показать курс').click();
-  await card(viewer, /Весь курс\s+5\s000\s₽/).waitFor();
+  await author.getByLabel('Скидка, %').fill('20');
+  await button(author, 'Показать предложение').click();
+  await card(viewer, /Весь курс\s+4\s000\s₽.*5\s000\s₽\s+До конца скидки (30|29):\d\d/).waitFor();
   const [tab] = await Promise.all([viewer.waitForEvent('popup'), viewer.getByRole('link', { name: 'Купить' }).click()]);
-  await tab.waitForURL(`**/shop/*?from=${params.source}`);
+  await tab.waitForURL(`**/shop/*?from=${params.source}&code=LIVE-*`);
+  await tab.getByRole('button', { name: /4\s000\s₽/ }).first().waitFor();
   await tab.close();
   await assertVideoKept(viewer);
   await assertFillsPhone(viewer, 'site');
@@ -56,12 +58,19 @@ await inBrowser('live-money', async ({ signedIn, inMiniApp, checkPage }) => {
   await app.getByRole('link', { name: 'Купить' }).waitFor({ state: 'hidden' }); // until the next offer
   assert.ok((await app.getByRole('log').boundingBox()).height > 300);
 
-  await button(author, 'Убрать карточку').waitFor(); // the response to the author's form replaces the list below
-  await author.getByText('Показать другой товар').click();
+  // Below a recording no batch says that the discount has ended.
+  await viewer.evaluate(() => { document.querySelector('[data-offer]').clockOffset += 32 * 60_000; });
+  await viewer.locator('[data-countdown]').waitFor({ state: 'hidden' });
+  assert.match(await viewer.locator('[data-price]').innerText(), /5\s000/);
+  assert.ok((await viewer.locator('[data-buy]').getAttribute('href')).endsWith(params.source));
+  await viewer.evaluate(() => { document.querySelector('[data-offer]').clockOffset -= 32 * 60_000; });
+
+  await button(author, 'Убрать предложение').click();
   await author.getByLabel('Товар', { exact: true }).selectOption({ label: 'Курс с наставником' });
-  await button(author, 'Показать товар').click();
-  await card(viewer, /990,50\s₽\s+Осталось мест: 2/).waitFor();
-  await card(app, /900\s★/).getByRole('link', { name: 'Купить' }).click();
+  await author.getByLabel('Скидка, %').fill('10');
+  await button(author, 'Показать предложение').click();
+  await card(viewer, /891,45\s₽.*990,50\s₽[^]*Осталось мест: 2/).waitFor();
+  await card(app, /810\s★/).getByRole('link', { name: 'Купить' }).click();
   await payInvoice(app);
   await card(app, 'Осталось мест: 1').waitFor();
   await assertVideoKept(app);
@@ -80,9 +89,9 @@ await inBrowser('live-money', async ({ signedIn, inMiniApp, checkPage }) => {
   await app.getByRole('link', { name: 'Вернуться: «Живой урок»' }).click();
   await app.locator('[data-offer*="Курс с наставником"][hidden]').waitFor({ state: 'attached' }); // the buyer has it now
 
-  await author.locator('[data-bought]').filter({ hasText: /: 2\s*1\s500\s₽ \+ 900\s★/ }).waitFor();
+  await author.locator('[data-bought]').filter({ hasText: /: 2\s*1\s500\s₽ \+ 810\s★/ }).waitFor();
   await checkPage(author, 'studio');
-  await button(author, 'Убрать карточку').click();
+  await button(author, 'Убрать предложение').click();
   await viewer.locator('[data-offer]').waitFor({ state: 'hidden' });
   await assertVideoKept(author);
 });

@@ -207,6 +207,7 @@ def show(school):
 
 @contextlib.contextmanager
 def streaming(school, show):
+    go_live(school, show)
     with Encoder(ingest_url(school, show)):
         eventually(
             120,

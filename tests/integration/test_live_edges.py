@@ -17,7 +17,7 @@ from support.box_office import add_person, buy
 from support.media import PROGRAM, Encoder, write_certificate
 from support.programs import is_sanitized
 from support.proxies import production_nginx
-from support.stage import add_live_show, live_school, ingest_url
+from support.stage import add_live_show, go_live, live_school, ingest_url
 from support.viewers import create_viewers
 from support.world import World, call, eventually, free_port, wait
 
@@ -291,6 +291,7 @@ def test_viewers_are_cheap_and_edges_scale():
         buy(school, add_person(school), show)
         # With sound and the segments' own overhead, this makes 0.5 Mbit/s.
         steady_rate = ("-b:v", "420k", "-minrate", "420k", "-maxrate", "420k", "-bufsize", "420k", "-nal-hrd", "cbr")
+        go_live(school, show)
         with Encoder(ingest_url(school, show), more=steady_rate):
             eventually(
                 60, "the stream has a playlist", (school.media.folder / "hls" / show["show_id"] / "index.m3u8").exists

@@ -79,9 +79,9 @@ def test_idle_connections_displace_only_each_other(school, scheme, held):
         idle = take_all_connections(school, held, "127.0.0.2")
         assert [attacks.wait_for_close(idle[n], 1) for n in (0, -1)] == ["cut", "held"]
         slow.sendall(conversation[-1:])
-        starting.wait_for_state("live")
+        starting.wait_for_state("rehearsal")
         assert [attacks.wait_for_close(one, 15) for one in idle[-3:-1]] == ["cut", "cut"]
-        assert running.history() == ["live"]
+        assert running.history() == ["rehearsal"]
 
 
 def test_encoder_overtakes_the_guesses_of_another_address(school, held):
@@ -89,7 +89,7 @@ def test_encoder_overtakes_the_guesses_of_another_address(school, held):
     guess = attacks.publish(f"{studio.id}?key={'0' * 32}")
     guesses = [held(attacks.open_and_send(port, guess, source="127.0.0.2")) for _ in range(900)]
     held(attacks.open_and_send(port, attacks.publish(url.rsplit("/", 1)[1])))
-    studio.wait_for_state("live")
+    studio.wait_for_state("rehearsal")
     assert attacks.wait_for_close(guesses[-10], 0.01) == "held"
     assert attacks.wait_for_close(guesses[-1], 30) == "cut"
 
@@ -97,7 +97,7 @@ def test_encoder_overtakes_the_guesses_of_another_address(school, held):
 def crash_by_author(school):
     studio, url = new_stream(school)
     with attacks.open_and_send(school.media.rtmp_port, attacks.publish(url.rsplit("/", 1)[1])) as connection:
-        studio.wait_for_state("live")
+        studio.wait_for_state("rehearsal")
         connection.sendall(attacks.NESTED_COMMAND)
         attacks.wait_for_close(connection, 30)
 
@@ -114,7 +114,7 @@ def kill_guard(school):
 def test_encoder_gets_in_within_ten_seconds_of_a_crash(school, crash, held):
     studio, url = new_stream(school)
     encoder = held(Encoder(url))
-    studio.wait_for_state("live")
+    studio.wait_for_state("rehearsal")
     since = studio.column("encoder_since")
     take_all_connections(school, held)
     crash(school)
@@ -124,7 +124,7 @@ def test_encoder_gets_in_within_ten_seconds_of_a_crash(school, crash, held):
         nonlocal encoder
         if encoder.is_refused():
             encoder = held(Encoder(url))
-        return studio.column("encoder_since") not in (since, None) and studio.column("state") == "live"
+        return studio.column("encoder_since") not in (since, None) and studio.column("state") == "rehearsal"
 
     eventually(60, "the encoder is back", is_back)
     seconds = time.monotonic() - crashed_at
@@ -176,9 +176,9 @@ def test_librtmp_can_publish(school):
     assert librtmp.RTMP_SetupURL(session, address)
     librtmp.RTMP_EnableWrite(session)
     assert librtmp.RTMP_Connect(session, None) and librtmp.RTMP_ConnectStream(session, 0)
-    assert studio.column("state") == "live"
+    assert studio.column("state") == "rehearsal"
     librtmp.RTMP_Close(session)
-    studio.wait_for_state("away")
+    studio.wait_for_state("waiting")
 
 
 def test_chunk_size_may_precede_connect(school, held):
@@ -187,4 +187,4 @@ def test_chunk_size_may_precede_connect(school, held):
     commands = attacks.publish(url.rsplit("/", 1)[1]).removeprefix(attacks.HANDSHAKE)
     chunk_size = attacks.rtmp_message(1, (4096).to_bytes(4, "big"), 2)
     held(attacks.open_and_send(school.media.rtmp_port, attacks.HANDSHAKE + chunk_size + commands))
-    studio.wait_for_state("live")
+    studio.wait_for_state("rehearsal")

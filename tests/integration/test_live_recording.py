@@ -16,6 +16,7 @@ from support.box_office import seller
 from support.media import Encoder
 from support.recordings import await_recording, frame_colours, download, recording_files, segment_files, recording_of
 from support.stage import add_live_show, go_live, live_school, ingest_url
+from support.studio import Studio
 from support.world import COURSE, World, call, eventually, wait
 
 pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(10 * 60)]
@@ -46,9 +47,11 @@ def state_of(school, show):
 
 
 def start_encoder(school, show, colour, state="live"):
-    """An encoder whose video has arrived. It counts the frames that it has sent in the file `progress`."""
+    """An encoder whose video has arrived, in a private preview if `state` is "rehearsal". It counts the frames that it has sent in the file `progress`."""
     progress = school.world.log_dir / f"{colour}.progress"
     before = segment_files(school, show)
+    if state == "live":
+        go_live(school, show, "away")  # so that the first frame is live, as after an interruption
     encoder = Encoder(
         ingest_url(school, show),
         source=f"color={colour}:320x180:{RATE}",
@@ -214,3 +217,24 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
     assert (
         recording_of(school, show)["state"] == "deleted" and not reported_problems()
     ), "the deleted recording is still reported"
+
+
+def test_recording_begins_at_go_live_whatever_the_encoders_clock(school):
+    """The preview is red. At half speed its six seconds take twelve, so a cut by the clock would drop the rest."""
+    show, progress = add_live_show(school), school.world.log_dir / "preview.progress"
+    source = f"color=red:160x90:{RATE}:6[a];color=lime:160x90:{RATE}[b];[a][b]concat"
+
+    def wait_for_second(second):
+        def frames():
+            return int(([0] + re.findall(r"^frame=(\d+)$", progress.read_text(), re.M))[-1])
+
+        eventually(120, f"{second} s are sent", lambda: progress.exists() and frames() >= second * RATE)
+
+    with Encoder(ingest_url(school, show), source=source, speed=0.5, more=("-progress", progress)):
+        wait_for_second(6)
+        Studio(school, show).start()
+        wait_for_second(12)
+    go_live(school, show, "over")
+    await_recording(school, show, state="ready")
+    got = frames_by_colour(download(seller(school), show))
+    assert not got["red"] and got["lime"] >= 3 * RATE, got

@@ -17,6 +17,8 @@ pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeo
 
 BAD_SETTINGS = [  # what the studio finds, and the encoder's settings
     (["rare_keyframes"], {"keyframe_seconds": 5}),
+    (["rare_keyframes"], {"keyframe_seconds": 2}),
+    (["slow_encoder"], {"speed": 0.5}),
     (["video_codec"], {"more": ["-c:v", "flv1"]}),
     (
         ["large_picture", "high_bit_rate"],
@@ -50,19 +52,20 @@ def check_bad_encoders(studio, url):
     """Each encoder replaces the one before, which hangs. Viewers never read "back in a moment"."""
     with Encoder(url) as before:
         check_duration("start → the studio says that all is fine", 8, studio.wait_for_encoder_stats)
+        studio.start()
         for findings, settings in BAD_SETTINGS:
             before.hang()
             encoder = Encoder(url, **settings)
             try:
                 check_duration(
                     f"start → the studio finds {', '.join(findings)}",
-                    12,
+                    16 if findings == ["slow_encoder"] else 12,
                     lambda: studio.wait_for_encoder_stats(*findings),
                 )
             finally:
                 before.kill()
                 before = encoder
-        assert studio.history() == ["live"], studio.history()
+        assert studio.history() == ["rehearsal", "live"], studio.history()
         before.hang()
         check_duration("the encoder hangs → away", 13, lambda: studio.wait_for_state("away"))
         before.kill()
@@ -93,6 +96,22 @@ def check_origin_crash(school, studio, url):
     with Encoder(url.replace(media.rtmp_url, f"rtmps://127.0.0.1:{port}/live")):
         check_duration("the origin is back, an encoder comes by RTMPS → live", 3, lambda: studio.wait_for_state("live"))
         studio.wait_for_encoder_stats()
+
+
+def check_no_false_alarms(school, studio, url):
+    """Changes of scene make segments of 1.0 to 1.7 s, and stage is killed meanwhile."""
+    since = studio.column("encoder_since")
+    with Encoder(url, rate=10, more=("-force_key_frames", "expr:eq(mod(n,27),7)")):
+        eventually(60, "the encoder is taken", lambda: studio.column("encoder_since") not in (since, None))
+        studio.wait_for_encoder_stats()
+        for reading in range(30):
+            if reading == 10:
+                school.world.kill_and_restart("stage")
+                school.world.wait_ready("stage")
+            wait(0.5)
+            arrival = studio.status()["arrival"]
+            assert (arrival["findings"], arrival["keyframe_seconds"]) == ([], 1), arrival
+        assert "#EXTINF:1.7" in (school.media.folder / "hls" / studio.id / "index.m3u8").read_text()
 
 
 def check_stage_outage(school, studio, url):
@@ -132,7 +151,7 @@ def test_studio_follows_a_stream_through_failures():
         studio, url = Studio(school, show), ingest_url(school, show)
         check_bad_encoders(studio, url)
         check_unauthorized_encoders(studio, url)
-        for step in (check_origin_crash, check_stage_outage, check_cancellation):
+        for step in (check_origin_crash, check_no_false_alarms, check_stage_outage, check_cancellation):
             step(school, studio, url)
         world.assert_no_crashes()
         if not is_sanitized("stage"):

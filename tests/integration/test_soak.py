@@ -18,7 +18,7 @@ from support.phone import OFFSET, link_account
 from support.publisher import add_post
 from support.purchases import PurchaseScenario
 from support.school import School
-from support.stage import add_live_show, ingest_url
+from support.stage import add_live_show, go_live, ingest_url
 from support.viewers import create_viewers, run_concurrently
 from support.world import COURSE, World, eventually, free_port, services
 
@@ -120,6 +120,7 @@ def watch_live(school):
     """Twenty viewers, ten seconds a step."""
     show = add_live_show(school, kinds=(("Эфир", "0", None),))
     buy_ticket(school, add_person(school), show)
+    go_live(school, show)
     with Encoder(ingest_url(school, show)):
         eventually(
             60, "the stream has a playlist", (school.media.folder / "hls" / show["show_id"] / "index.m3u8").exists

@@ -10,6 +10,7 @@ from support.check_in import add_entrance
 from support.media import Encoder
 from support.media_attacks import viewer_paths
 from support.stage import add_live_show, ingest_url, live_school, token_of
+from support.studio import Studio
 from support.viewers import create_viewers
 from support.world import COURSE, cookie_of, eventually
 
@@ -35,9 +36,8 @@ class AttackedSchool:
 
     @contextlib.contextmanager
     def streaming(self):
-        stream = f"/v1/streams/{self.show['show_id']}"
         with Encoder(ingest_url(self.school, self.show), size="160x90") as encoder:
-            eventually(120, "the stream is live", lambda: self.world.gateway("GET", stream)["state"] == "live")
+            Studio(self.school, self.show).start()
             yield
             assert encoder.process.poll() is None, "an attack has cut off the encoder"
 

@@ -111,6 +111,16 @@ def payment_of(school, order_id):
     return payment
 
 
+def add_promo_code(school, code, less, unit="percent", product=""):
+    """Returns the code's id."""
+    code_id, page = str(uuid.uuid4()), seller(school).get("/admin/sales/codes")
+    fields = {name: re.search(f'name="{name}" value="([^"]+)"', page)[1] for name in ("csrf", "seller")}
+    fields |= {"code": code, "less": less, "in": unit, "product": product}
+    fields |= {"most_uses": "", "most_per_person": "1", "until": ""}
+    seller(school).get(f"/admin/sales/codes/{code_id}", fields)
+    return code_id
+
+
 def pay(school, order_id):
     """The bank pays the order at the sandbox's provider. Returns when billing knows."""
     world = school.world

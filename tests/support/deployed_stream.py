@@ -80,7 +80,12 @@ def check_playback(edge, path):
         return len(loaded) >= 3
 
     # Several edges may stand behind the address, and each remembers "no picture yet" for up to two seconds. A segment is one second.
-    eventually(f"{edge} has the image", lambda: http_request(f"{edge}{path}index.m3u8")[1].count(b".ts") >= 3)
+    # The playlist also lists the preview's segments, which viewers do not get.
+    def has_image():
+        segments = re.findall(rb"\d+\.ts", http_request(f"{edge}{path}index.m3u8")[1])
+        return len(segments) >= 3 and http_request(f"{edge}{path}{segments[-3].decode()}")[0] == 200
+
+    eventually(f"{edge} has the image", has_image)
     eventually(f"{edge} has new segments", has_three)
     assert json.loads(http_request(f"{edge}{path}batch/0")[1])["state"] == "live"
     assert http_request(edge + re.sub("/media/[^/]+", "/media/" + "x" * 44, path) + "index.m3u8")[0] == 403
@@ -135,6 +140,8 @@ with subprocess.Popen(
     ]
 ):
     try:
+        eventually("the preview has begun", lambda: api("GET", f"/v1/streams/{show}")["state"] == "rehearsal")
+        api("POST", f"/v1/streams/{show}/start", {})
         for one in EDGES:  # each edge may see Ann at another address, so each gets a token of its own
             check_playback(one, path_with_token())
     finally:

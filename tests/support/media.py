@@ -101,22 +101,24 @@ class Media:
 class Encoder:
     """ffmpeg that sends a small test video and a tone to `address` (server and key, as the author's page gives
     them), until the `with` block ends. `source` is a lavfi graph instead of the video; `more` are further options
-    of the output.
+    of the output. A `speed` below 1 is an overloaded computer.
     """
 
-    def __init__(self, url, size="320x180", rate=15, keyframe_seconds=1, source=None, more=()):
+    def __init__(self, url, size="320x180", rate=15, keyframe_seconds=1, source=None, more=(), speed=1):
         self.process = subprocess.Popen(
             [
                 "ffmpeg",
                 "-nostdin",
                 "-loglevel",
                 "error",
-                "-re",
+                "-readrate",
+                str(speed),
                 "-f",
                 "lavfi",
                 "-i",
                 source or f"testsrc2=size={size}:rate={rate}",
-                "-re",
+                "-readrate",
+                str(speed),
                 "-f",
                 "lavfi",
                 "-i",

@@ -5,6 +5,7 @@ import time
 from support.browser_callbacks import serve_callbacks
 from support.media import Encoder
 from support.stage import go_live, ingest_url
+from support.studio import Studio
 from support.world import eventually
 
 # The lowest 32 bits of the wall clock in ms, as 32 bars from the lowest bit on. Each frame is drawn as it goes into the encoder.
@@ -22,19 +23,21 @@ class StreamController:
         self.picture = image or {"more": ("-vf", CLOCK, "-r", "15")}
 
     def start_encoder(self):
-        """Returns when the origin took the encoder, in ms since 1970."""
+        """Goes live, too. Returns when the origin took the encoder, in ms since 1970."""
         started_at = time.time()
         self.encoder = Encoder(ingest_url(self.school, self.show), **self.picture)
-        return eventually(
+        taken_at = eventually(
             120,
             "the encoder is taken",
             lambda: self.school.world.sql(
                 "select extract(epoch from encoder_since)::float8 * 1000 from stage.streams "
-                "where show_id = %s and state = 'live' and encoder_since > to_timestamp(%s)",
+                "where show_id = %s and encoder_id is not null and encoder_since > to_timestamp(%s)",
                 self.show["show_id"],
                 started_at,
             ),
         )[0][0]
+        Studio(self.school, self.show).start()
+        return taken_at
 
     def kill_encoder(self):
         if self.encoder:

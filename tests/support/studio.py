@@ -19,6 +19,11 @@ class Studio:
     def wait_for_state(self, state):
         eventually(120, f"the stream is {state}", lambda: self.column("state") == state)
 
+    def start(self):
+        """Clicks "Go live" as soon as an encoder has connected."""
+        eventually(120, "an encoder has connected", lambda: self.column("encoder_id") is not None)
+        self.run_action("start")
+
     def wait_for_encoder_stats(self, *findings):
         """Waits until the studio has exactly these findings, and a keyframe interval unless the video is at fault.
         Returns the statistics."""

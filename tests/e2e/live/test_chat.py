@@ -220,3 +220,19 @@ def test_chat_closes_a_quarter_of_an_hour_after_the_stream(school, show, anna):
         "update stage.streams set ended_at = now() - interval '16 minutes' where show_id = %s", show["show_id"]
     )
     assert "закрывается" in send_message(anna, show, "Поздно")["error"]
+
+
+def test_names_lead_to_contacts_only_for_staff_who_see_students(school):
+    world, show = school.world, add_live_show(school, kinds=(("Эфир", "0", None),))
+    anna, member = add_viewer(school, show), box_office.add_person(school)
+    number = send_message(anna, show, "Здравствуйте")["message"]["number"]
+    page = f"/live/{show['show_id']}/chat"
+    link = f"{page}?sender={number}"
+    assert link in school.seller.get(page) and anna.email in school.seller.get(link)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id
+    )
+    for person in (anna, member):
+        assert link not in person.get(page) and " 404 " in expect_rejection(person.get, link)
+    world.sql("update stage.messages set is_anonymous = true where show_id = %s", show["show_id"])
+    assert " 404 " in expect_rejection(school.seller.get, link)

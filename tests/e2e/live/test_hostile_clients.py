@@ -17,11 +17,11 @@ def test_hostile_rtmp_does_not_disturb_a_stream(school):
     show = add_live_show(school)
     studio, workers = Studio(school, show), school.media.workers("origin")
     with Encoder(ingest_url(school, show)) as encoder:
-        studio.wait_for_state("live")
+        studio.wait_for_state("rehearsal")
         for name, sent in attacks.hostile_rtmp(studio.id).items():
             assert attacks.wait_for_close(attacks.open_and_send(school.media.rtmp_port, sent), 30) == "cut", name
         assert school.media.workers("origin") == workers
-        assert not encoder.is_refused() and studio.history() == ["live"]
+        assert not encoder.is_refused() and studio.history() == ["rehearsal"]
 
 
 @pytest.fixture(scope="module")

@@ -17,12 +17,12 @@ from support.viewers import PHONE, Viewer, new_token
 from support.world import eventually
 
 
-def write_stream_files(school, show):
+def write_stream_files(school, show, names=("index.m3u8", "1.ts")):
     """A playlist and a segment at the origin, without an encoder. The origin deletes old files, so these are dated
     ahead."""
     folder = school.media.folder / "hls" / show["show_id"]
     folder.mkdir(parents=True, exist_ok=True)
-    for name in ("index.m3u8", "1.ts"):
+    for name in names:
         (folder / name).write_text("1.ts\n")
         os.utime(folder / name, (time.time() + 3600,) * 2)
 
@@ -108,6 +108,17 @@ def test_strangers_get_nothing_and_only_staff_see_the_rehearsal(g, anna):
     assert g.world.sql(
         "select stage.viewer_count(%s), (select count(*) from stage.viewed_minutes where show_id = %s)", g.id, g.id
     ) == [(0, 0)]
+
+
+def test_viewers_get_no_segment_from_before_go_live(g, anna, on_air):
+    began = 1_812_345_678_901
+    g.world.sql("update stage.streams set began_at = to_timestamp(%s / 1000.0) where show_id = %s", began, g.id)
+    offsets = [0, *(sign * 10**power for power in range(12) for sign in (-1, 1))]
+    write_stream_files(g.school, g.show, [f"{began + offset}.ts" for offset in offsets])
+    staff, viewer = g.start_watching(seller(g.school)), g.start_watching(anna)
+    for offset in offsets:  # the staff's request puts the segment into the edge's cache
+        file = f"{began + offset}.ts"
+        assert (staff.status(file), viewer.status(file)) == (200, 404 if offset < 0 else 200), offset
 
 
 def test_copied_token_is_refused(g, anna, on_air):

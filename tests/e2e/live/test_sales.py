@@ -1,6 +1,7 @@
 """The offer below the video, and tips by every payment method."""
 import html
 import re
+import signal
 import uuid
 
 import pytest
@@ -11,6 +12,7 @@ from support.chat import Reader, add_viewer
 from support.rejected_requests import expect_rejection
 from support.stage import add_live_show, go_live
 from support.world import BOT_TOKEN, COURSE, eventually
+from visitor import Visitor
 
 
 def assert_refused(text, action, *args, **fields):
@@ -144,6 +146,7 @@ def test_offer_card_follows_the_sellers_own_product(e, anna):
         "path": f"/shop/{e.product}?from={e.source}",
         "prices": {"RUB": 150000, "XTR": 900},
         "places_left": 3,
+        "discount": None,
     }
     world.gateway("PATCH", e.api, {"product_id": e.product})
     wait_for_offer(card)
@@ -158,12 +161,79 @@ def test_offer_card_follows_the_sellers_own_product(e, anna):
     wait_for_offer(None)
 
 
+def offer_in_studio(e, person, **fields):
+    studio = f"/admin/events/{e.id}/live"
+    csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/profile"))[1]
+    return person.get(f"{studio}/sales", {"csrf": csrf, "product_id": e.product, "minutes": "15", **fields})
+
+
+def codes_of(e):
+    return e.world.sql("select code, percent from billing.codes where product_id = %s order by created_at", e.product)
+
+
+def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
+    world = e.world
+    world.stop("billing", signal.SIGKILL)
+    for _ in range(2):
+        assert "Создаём промокод" in offer_in_studio(e, e.seller, percent="33")
+    assert world.gateway("GET", e.api)["offer"] is None, "viewers see the offer without its discount"
+    world.start("billing", **world.started["billing"][1])
+    world.wait_ready("billing")
+    discount = eventually(120, "billing has made the code", lambda: world.gateway("GET", e.api)["offer"])["discount"]
+    assert codes_of(e) == [(discount["code"], 33)] and discount["prices"] == {"RUB": "1005.00", "XTR": "603"}
+
+    page = html.unescape(anna.get(e.page))
+    assert re.search(r"data-price>1\s005\s₽.*data-regular-price>1\s500\s₽.*Скидка закончится \w+ в \d", page, re.S)
+    link = re.search(r'data-buy href="([^"]+)"', page)[1]
+    assert discount["code"] in re.search(r'href="/login\?next=[^"]+way[^"]+"', Visitor(world.gateway_url).get(link))[0]
+    paid = anna.send(link, f"/shop/{e.product}/order", way="yookassa RUB 100500")
+    box_office.pay(e.school, re.search(r"/purchases/([0-9a-f-]{36})", paid)[1])
+    assert [order["amount"] for order in world.gateway("GET", e.api)["orders"]] == ["1005.00"]
+
+    for end in ("most_uses = 1", "most_uses = null, until = now()"):
+        world.sql(f"update billing.codes set {end} where product_id = %s", e.product)
+        page = boris.get(e.page)
+        assert re.search(r"data-price>1\s500\s₽", page) and discount["code"] not in page, end
+        assert_refused(" 422 ", post_order, boris, e.product, "yookassa RUB 100500", code=discount["code"])
+    assert "Скидка закончилась" in e.seller.get(f"/admin/events/{e.id}/live")
+
+
+def test_discounts_need_the_rights_of_promo_codes(e):
+    world, member, ids = e.world, box_office.add_person(e.school), {}
+    for name, less, unit in (("SMALL", "50", "percent"), ("LARGE", "800", "RUB"), ("FREE", "1499", "RUB")):
+        code = f"{name}-{e.source}".upper()
+        ids[code] = box_office.add_promo_code(e.school, code, less, unit, e.product)
+    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, member.id)
+    for rights, visible, allowed, refused in (
+        ("{sales}", 1, "50", {"51": "половины", "0": "от 1 до 100"}),
+        ("{sales,free_access}", 1, "50", {"100": "половины"}),
+        ("{sales,large_codes}", 2, "70", {"99": "Бесплатный доступ", "100": "Бесплатный доступ"}),
+        ("{sales,large_codes,free_access}", 3, "100", {"101": "от 1 до 100"}),
+    ):
+        world.sql("update accounts.team_members set rights = %s where user_id = %s", rights, member.id)
+        world.gateway("PATCH", e.api, {"product_id": None})
+        studio = member.get(f"/admin/events/{e.id}/live/sales")
+        assert [code for code in ids if code in studio] == list(ids)[:visible], rights
+        for hidden in (*list(ids.values())[visible:], str(uuid.uuid4())):
+            assert_refused("больше не действует", offer_in_studio, e, member, code_id=hidden)
+        for percent, reason in refused.items():
+            assert_refused(reason, offer_in_studio, e, member, percent=percent)
+        assert world.gateway("GET", e.api)["offer"] is None
+        code = list(ids)[visible - 1]
+        assert f"Промокод: {code}" in offer_in_studio(e, member, code_id=ids[code])
+        offer_in_studio(e, member, percent=allowed)
+    assert_refused("что-то одно", offer_in_studio, e, e.seller, percent="10", code_id=ids[code])
+    assert world.gateway("PATCH", e.api, {"product_id": e.product, "percent": 10}, expect=(400,))["field"] == "minutes"
+    eventually(120, "each has its code", lambda: sorted(p for _, p in codes_of(e)[3:]) == [50, 50, 70, 100])
+    world.sql("delete from accounts.team_members where user_id = %s", member.id)
+
+
 def test_only_tips_take_an_amount_of_the_buyers_choice(e, boris):
     """Only tips accept a custom amount, and they are not a regular product."""
     world = e.world
     assert_refused("Цена изменилась", post_order, boris, e.product, "yookassa RUB 100", amount="1", currency="RUB")
     assert 'yookassa RUB 100"' not in boris.get(f"/shop/{e.product}?amount=1&currency=RUB")
-    e.seller.send("/admin/sales/codes", "/admin/sales/codes/", code="LIVEHALF", less="50")
+    box_office.add_promo_code(e.school, "LIVEHALF", "50")
     for payment_method, more in (
         ("yookassa RUB 30000", {"code": "LIVEHALF"}),
         ("yookassa RUB 30000", {"quantity": "2"}),

@@ -6,6 +6,7 @@ import uuid
 import pytest
 
 from support import box_office
+from support.chat import add_viewer, send_message
 from support.media import Encoder
 from support.rejected_requests import expect_rejection
 from support.stage import add_live_show, go_live, ingest_url
@@ -29,7 +30,7 @@ def accepts_stream(school, url):
 
 @pytest.fixture
 def studio(school):
-    return Studio(school, add_live_show(school, minutes=120))
+    return Studio(school, add_live_show(school, (("Эфир", "0", None),), minutes=5))
 
 
 @pytest.fixture
@@ -135,7 +136,9 @@ def test_state_follows_the_schedule(school):
         return studio.status()["state"]
 
     assert studio.run_action("start", 409)["error"] == studio.run_action("end", 409)["error"] == "stream_state"
-    assert [after(10, "rehearsal"), after(-1)] == ["rehearsal", "live"]
+    assert [after(10, "rehearsal"), after(-1)] == ["rehearsal", "rehearsal"], "the clock alone starts no stream"
+    assert "Пора начинать" in school.seller.get(studio.page)
+    assert studio.run_action("start")["state"] == "live" and "Пора начинать" not in school.seller.get(studio.page)
     url = ingest_url(school, show)
     assert [after(-60, "away", 20), after(-20, since=40), after(-60, since=40)] == ["away", "away", "over"]
     assert not accepts_stream(school, url) and world.gateway("GET", f"{studio.api}/key")["key"] is None
@@ -161,7 +164,17 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
         "AAC",
     ], got
     assert -25 < got["peak_db"] < -10 and got["kbit_per_second"] > 0, got  # ffmpeg's tone has -18 dB
-    school.browse("live_studio.mjs", link=school.sign_in_link(box_office.SELLER), page=studio.page, address=address)
+    show = {"show_id": studio.id, **world.gateway("GET", f"/v1/shows/{studio.id}")}
+    anna = add_viewer(school, show)
+    send_message(anna, show, "Когда начнём?")
+    box_office.add_promo_code(school, "STUDIO10", "10")
+    school.browse(
+        "live_studio.mjs",
+        link=school.sign_in_link(box_office.SELLER),
+        page=studio.page,
+        address=address,
+        viewer=anna.id,
+    )
     eventually(120, "the encoder is cut off", encoder.is_refused)
     assert not accepts_stream(school, address)
 
