@@ -190,6 +190,8 @@ paths:
                 is_offer: false
                 is_automatic: false
                 state: sending
+                send_at: null
+                has_lost_rights: false
                 recipients: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -274,6 +276,8 @@ paths:
                 is_offer: false
                 is_automatic: false
                 state: sending
+                send_at: null
+                has_lost_rights: false
                 recipients: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -313,6 +317,8 @@ paths:
                 is_offer: false
                 is_automatic: false
                 state: stopping
+                send_at: null
+                has_lost_rights: false
                 recipients: 1
                 outcomes: {by_telegram: 0, by_email: 0, unreachable: 0, limited: 0, failed: 0}
                 created_at: '2026-01-02T03:04:05.678901Z'
@@ -532,14 +538,20 @@ components:
         failed: {type: integer, description: Delivery failed or is unconfirmed.}
     BroadcastWish:
       type: object
-      required: [course_id]
       additionalProperties: false
       properties:
-        course_id: {type: integer, format: int64, minimum: 1}
+        course_id: {type: integer, format: int64, minimum: 1, description: Defaults to all courses in which the caller may write.}
         audience:
           type: string
-          pattern: '^(everybody|stuck|away|finishing|(quiet|passed|unpassed)_[0-9]+)$'
-          description: '`quiet_7`: inactive for 7 days. `passed_501`, `unpassed_501`: by a lesson.'
+          pattern: '^-?[a-z_0-9]+(:[0-9a-f-]+)?(,-?[a-z_0-9]+(:[0-9a-f-]+)?){0,4}$'
+          description: >-
+            Up to five filters, all of which must match; `-` means "not". For example `students`, `contacts`, `stuck`,
+            `quiet:7` (days), `passed:501` (a lesson) or `attended:<event>,-event_buyers:<event>`. The URL of the list at
+            `/admin/students` shows the others. `everybody`, `quiet_7`, `passed_501` and `unpassed_501` work, too.
+        send_at:
+          type: string
+          format: date-time
+          description: Schedules the broadcast, up to 90 days ahead. Its recipients are chosen then. Stopping cancels it.
         user_id: {type: string, format: uuid, description: 'One student, instead of `audience`.'}
         subject: {type: string, maxLength: 100}
         text: {$ref: '#/components/schemas/LetterText'}
@@ -555,7 +567,9 @@ components:
         text: {type: string}
         is_offer: {type: boolean}
         is_automatic: {type: boolean}
-        state: {type: string, enum: [accepted, sending, stopping, done, stopped]}
+        state: {type: string, enum: [scheduled, accepted, sending, stopping, done, stopped]}
+        send_at: {type: [string, 'null'], format: date-time}
+        has_lost_rights: {type: boolean, description: It was stopped because its author may no longer message this audience.}
         recipients: {type: integer}
         outcomes: {$ref: '#/components/schemas/Reach'}
         created_at: {type: string, format: date-time}

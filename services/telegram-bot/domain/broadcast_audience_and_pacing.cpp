@@ -38,11 +38,15 @@ bool takes_parameter(audience::kind who)
 
 std::string audience_kind_name(audience::kind who)
 {
+    if (who == audience::kind::filtered)
+        return "filtered";
     return std::string(std::ranges::find_if(names, [&](const auto& n) { return n.first == who; })->second);
 }
 
 std::string to_string(const audience& a)
 {
+    if (a.who == audience::kind::filtered)
+        return a.terms;
     return audience_kind_name(a.who) + (takes_parameter(a.who) ? "_" + std::to_string(a.number) : "");
 }
 

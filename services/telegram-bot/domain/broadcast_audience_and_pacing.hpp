@@ -10,22 +10,25 @@
 
 namespace coursegate::telegram_bot {
 
-// A subset of a course's students.
+// The name of an audience. Those that the bot offers, or that have a default message, have a kind of their own;
+// accounts.audience_members() defines them all.
 struct audience
 {
     enum class kind
     {
         everybody,
-        quiet,     // not seen on Stepik for `number` days
-        passed,    // passed lesson `number`
-        unpassed,  // has not passed lesson `number` yet
-        stuck,     // comes to Stepik, has begun a lesson, and has passed none for a week
-        away,      // not seen on Stepik for two weeks, with the course unfinished
-        finishing, // has passed all lessons but one
-        one,       // a single student, whom the broadcast names
+        quiet,    // `number` is days
+        passed,   // `number` is a lesson
+        unpassed, // the same
+        stuck,
+        away,
+        finishing,
+        one,      // a single person, whom the broadcast names
+        filtered, // any other `terms`
     };
     kind who = kind::everybody;
     std::int64_t number = 0;
+    std::string terms{}; // as in coursegate/site/audience.hpp
 
     bool operator==(const audience&) const = default;
 };
@@ -33,6 +36,7 @@ struct audience
 std::string audience_kind_name(audience::kind who); // "quiet"
 // "everybody", "stuck", "quiet_7", "passed_501", "unpassed_501": in buttons and in the database.
 std::string to_string(const audience& a);
+// nullopt for the terms of a filtered audience, too.
 std::optional<audience> parse_audience(std::string_view name);
 
 // Sizes the batches in which a broadcast enters the send queue: enough that the sender never waits, and no more than

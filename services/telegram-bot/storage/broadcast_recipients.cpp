@@ -20,9 +20,6 @@ namespace {
 
 // Statements about an audience are planned per call: most conditions are unused.
 
-constexpr db::statement count_recipients{"telegram.count_audience",
-    "select count(*)::int as n from telegram.audience_members(array[$1::bigint], $2, $3, null)", false};
-
 constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
     with found as (select * from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)),
       example as (select user_id, course_id from found order by outcome is not null, user_id limit 1)
@@ -33,8 +30,8 @@ constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
         count(*) filter (where outcome = 'limited')::int as limited,
         count(*) filter (where outcome is null and was_told)::int as told_before from found) n
     left join example e on true
-    cross join lateral telegram.personalization_data(e.user_id, coalesce(e.course_id, ($1::bigint[])[1]), $5) f
-    left join lateral telegram.next_lesson_of(e.user_id, coalesce(e.course_id, ($1::bigint[])[1])) l on true)",
+    cross join lateral telegram.personalization_data(e.user_id, coalesce(e.course_id, ($3::bigint[])[1]), $5) f
+    left join lateral telegram.next_lesson_of(e.user_id, coalesce(e.course_id, ($3::bigint[])[1])) l on true)",
     false};
 
 constexpr db::statement select_recipient{"telegram.select_recipient", R"(
@@ -48,10 +45,10 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     cross join lateral (select e.stepik_user_id is not null
         or exists (select from accounts.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
       exists (select from access.v_grants g where g.user_id = $1 and g.course_id = c.course_id) as has_video,
-      exists (select from telegram.v_orderers o where o.user_id = $1 and o.course_id = c.course_id) as has_ordered) k
-    where r.user_id = $1 and (k.is_student or k.has_video or k.has_ordered or $4
+      exists (select from accounts.contacts_among(array[$1::uuid], false, array[c.course_id], '')) as is_contact) k
+    where r.user_id = $1 and (k.is_student or k.has_video or k.is_contact or $4
       or exists (select from accounts.v_emails m where m.user_id = $1 and m.made_by = 'user/' || $3::uuid))
-    order by p.need desc nulls last, k.is_student desc, k.has_video or k.has_ordered desc, c.course_id limit 1)"};
+    order by p.need desc nulls last, k.is_student desc, k.has_video or k.is_contact desc, c.course_id limit 1)"};
 
 // Two broadcasts at once must not share the daily limit or a trigger. One lock for all: broadcasts are rare.
 constexpr db::statement lock_addressees{"telegram.lock_addressees",
@@ -110,6 +107,20 @@ constexpr db::statement update_routes{"telegram.route_recipients", R"(
     order by f.place)",
     false};
 
+// The first conditions only spare most recipients the call of delivery_route().
+constexpr db::statement withdraw_unwanted{"telegram.withdraw_unwanted", R"(
+    with doubtful as materialized (select r.* from telegram.broadcast_recipients r
+      where r.broadcast_id = $1 and r.outcome is null and r.bot <> '' and r.user_id in (
+        select user_id from accounts.v_refused_senders
+        union all select user_id from accounts.v_notice_settings where 'news' = any (muted_topics))),
+    dropped as (update telegram.messages m set state = 'dropped', done_at = now()
+      from doubtful d cross join lateral telegram.delivery_route(d.user_id, d.course_id, $2, false, $3, true) w
+      where w.bot is null and m.bot = d.bot and m.key = 'broadcast/' || $1::uuid || '/' || d.chat_id
+        and m.state = 'waiting' and m.taken_by is null returning d.place)
+    update telegram.broadcast_recipients set outcome = 'declined'
+    where broadcast_id = $1 and place = any (array(select place from dropped)))",
+    false};
+
 constexpr db::statement select_headers{"telegram.select_headers", R"(
     select n.email, f.reply_to, u.token
     from telegram.broadcast_recipients r join telegram.broadcasts b using (broadcast_id)
@@ -150,7 +161,16 @@ constexpr db::statement delete_recipient{"telegram.delete_recipient", R"(
 pqxx::result exec_recipient_query(
     db::transaction& tx, const db::statement& s, const broadcast& b, const transports& by)
 {
-    return tx.exec(s, b.courses, audience_kind_name(b.to.who), b.to.number, b.student, b.written_by,
+    const auto members = b.student ? std::vector<site::audience_member>{{*b.student}}
+                                   : site::load_audience_members(
+                                         tx, b.filter ? *b.filter : audience_in_courses(b.to, b.courses));
+    std::vector<base::uuid> people;
+    std::vector<std::int64_t> their_courses;
+    for (const auto& m : members) {
+        people.push_back(m.user_id);
+        their_courses.push_back(m.course_id != 0 ? m.course_id : b.courses.front());
+    }
+    return tx.exec(s, people, their_courses, b.courses, audience_kind_name(b.to.who), b.written_by,
         b.is_offer, b.is_automatic, by.bots, by.has_mail, daily_cold_message_limit);
 }
 
@@ -170,9 +190,12 @@ bool needs_lesson(const broadcast& b)
 
 } // namespace
 
-int count_audience(db::transaction& tx, std::int64_t course_id, const audience& a)
+site::audience audience_in_courses(const audience& a, const std::vector<std::int64_t>& courses)
 {
-    return db::get<int>(tx.exec(count_recipients, course_id, audience_kind_name(a.who), a.number)[0], "n");
+    site::audience out;
+    for (const auto& term : site::parse_audience_terms(to_string(a), "audience"))
+        out.parts.push_back({term, term.subject, courses});
+    return out;
 }
 
 broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& b, const transports& by)
@@ -229,6 +252,11 @@ std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcas
         else
             ++(outcome == "gone" ? b.gone : b.declined);
     return out;
+}
+
+void withdraw_unwanted_messages(db::transaction& tx, broadcast& b, const transports& by)
+{
+    b.declined += static_cast<int>(tx.exec(withdraw_unwanted, b.id, b.written_by, by.bots).affected_rows());
 }
 
 std::optional<email_headers> load_email_headers(

@@ -1,5 +1,5 @@
 // The recipients of a broadcast: who they are, how each is reached, and what is kept about them. The rules are the SQL
-// functions `audience_members`, `delivery_route` and `resolve_recipients`.
+// functions `delivery_routes` and `resolve_recipients`.
 #pragma once
 
 #include "domain/broadcast_audience_and_pacing.hpp"
@@ -56,7 +56,8 @@ struct recipient
     std::string lesson_title;
 };
 
-int count_audience(db::transaction& tx, std::int64_t course_id, const audience& a);
+// `a` in these courses, for a caller that has checked the rights. `a` is not audience::kind::one.
+site::audience audience_in_courses(const audience& a, const std::vector<std::int64_t>& courses);
 
 // What sending `b` now would do. Changes nothing.
 struct broadcast_preview
@@ -72,7 +73,7 @@ struct recipient_profile
     std::string name;
     std::string need; // "stuck", "away", or empty
 };
-// The course, of `courses`, about which `writer` may write to this person: the person is enrolled, has paid, has a
+// The course, of `courses`, about which `writer` may write to this person: the person is a contact or has a
 // video there, or has not yet claimed an account that `writer` made. `sees_all`: any account will do. nullopt for all
 // other people, as for an id that nobody has.
 std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, const base::uuid& user_id,
@@ -88,6 +89,10 @@ void snapshot_recipients(db::transaction& tx, const broadcast& b, const transpor
 // Telegram messages under broadcast_message_key, emails under `letter_id`.
 std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& b,
     const std::vector<std::int64_t>& positions, const transports& by, std::string_view outcome);
+
+// Takes back the Telegram messages that wait for quiet hours to end, if their recipients have unsubscribed meanwhile, and
+// counts them in `b`. An email is checked when it goes out.
+void withdraw_unwanted_messages(db::transaction& tx, broadcast& b, const transports& by);
 
 // The headers of a queued email, read when it goes out; nullopt if its recipient no longer wants it.
 struct email_headers

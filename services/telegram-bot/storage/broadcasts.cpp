@@ -11,7 +11,7 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(broadcast, (),
     (course_title, student, subject, is_offer, is_automatic, written_by, author, bot, chat_id, message_id,
-        recipients, queued, sent, by_mail, gone, declined, limited, failed, withdrawn, created_at))
+        recipients, queued, sent, by_mail, gone, declined, limited, failed, withdrawn, created_at, send_at, has_lost_rights))
 
 namespace {
 
@@ -24,8 +24,8 @@ constexpr db::statement delete_drafts{"telegram.delete_drafts",
 
 constexpr db::statement insert_draft{"telegram.draft_broadcast", R"(
     insert into telegram.broadcasts as b (broadcast_id, bot, course_id, courses, audience, student, subject, body,
-      is_offer, is_automatic, written_by, chat_id)
-    values ($1, $2, ($3::bigint[])[1], $3, $4, $5, $6, $7, $8, $9, $10, $11)
+      is_offer, is_automatic, written_by, chat_id, filter, required, send_at)
+    values ($1, $2, ($3::bigint[])[1], $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
     on conflict (broadcast_id) do update set is_offer = $8 where b.state = 'draft' and b.written_by = $10)"};
 
 constexpr db::statement select_one{"telegram.broadcast_by_id",
@@ -34,19 +34,31 @@ constexpr db::statement select_one{"telegram.broadcast_by_id",
 
 constexpr db::statement select_last{"telegram.last_broadcasts", R"(
     select * from (select * from telegram.broadcasts
-      where state <> 'draft' and ($1::bigint[] is null or coalesce(courses, array[course_id]) <@ $1)
-      order by created_at desc, broadcast_id limit $2 offset $3) b, telegram.broadcast_summary(b.broadcast_id)
-    order by b.created_at desc, b.broadcast_id)",
+      where state <> 'draft' and ($1::bigint[] is null or coalesce(courses, array[course_id]) <@ $1
+        and telegram.has_rights($4, required))
+      order by state = 'scheduled' desc, coalesce(send_at, created_at) desc, broadcast_id limit $2 offset $3) b, telegram.broadcast_summary(b.broadcast_id)
+    order by b.state = 'scheduled' desc, coalesce(b.send_at, b.created_at) desc, b.broadcast_id)",
     false};
 
-constexpr db::statement start{"telegram.start_broadcast",
-    "update telegram.broadcasts set state = 'accepted', message_id = $2, started_at = now()"
-    " where broadcast_id = $1 and state = 'draft' and written_by = $3 returning 1"};
+constexpr db::statement select_has_rights{"telegram.has_rights_for_broadcast",
+    "select from telegram.broadcasts where broadcast_id = $1 and telegram.has_rights($2, required)"};
+
+constexpr db::statement start{"telegram.start_broadcast", R"(
+    update telegram.broadcasts set state = case when send_at is null then 'accepted' else 'scheduled' end,
+      message_id = $2, started_at = case when send_at is null then now() end
+    where broadcast_id = $1 and state = 'draft' and written_by = $3 returning 1)"};
 
 constexpr db::statement stop{"telegram.stop_broadcast", R"(
-    update telegram.broadcasts set state = 'stopping' where broadcast_id = $1
-      and state in ('confirmed', 'running', 'accepted', 'sending')
+    update telegram.broadcasts set state = case state when 'scheduled' then 'stopped' else 'stopping' end
+    where broadcast_id = $1 and state in ('scheduled', 'confirmed', 'running', 'accepted', 'sending')
     returning bot, queued)"};
+
+constexpr db::statement stop_without_rights{"telegram.stop_without_rights", R"(
+    update telegram.broadcasts set state = 'stopping', has_lost_rights = true
+    where broadcast_id = $1 and state in ('accepted', 'sending') and not telegram.has_rights(written_by, required))"};
+
+constexpr db::statement upsert_mail_setup{"telegram.upsert_mail_setup",
+    "insert into telegram.mail_setup (has_server) values ($1) on conflict (only_one) do update set has_server = $1"};
 
 // Skips messages that a sender has claimed: they may already be in flight.
 constexpr db::statement withdraw{"telegram.withdraw_broadcast", R"(
@@ -60,8 +72,11 @@ constexpr db::statement withdraw{"telegram.withdraw_broadcast", R"(
     false};
 
 constexpr db::statement select_active{"telegram.select_active", R"(
-    select broadcast_id from telegram.broadcasts
-    where state in ('confirmed', 'running', 'stopping') or state in ('accepted', 'sending') order by started_at)"};
+    with due as (update telegram.broadcasts set state = 'accepted', started_at = now()
+      where state = 'scheduled' and send_at <= now() returning broadcast_id, started_at)
+    select broadcast_id, started_at from telegram.broadcasts
+    where state in ('confirmed', 'running', 'stopping') or state in ('accepted', 'sending')
+    union all select * from due order by started_at)"};
 
 constexpr db::statement lock_broadcast{
     "telegram.lock_broadcast", "select from telegram.broadcasts where broadcast_id = $1 for update"};
@@ -113,10 +128,26 @@ broadcast broadcast_from_row(const pqxx::row& r)
     auto out = db::read<broadcast>(r);
     out.id = db::get<base::uuid>(r, "broadcast_id");
     out.courses = db::get<std::vector<std::int64_t>>(r, "course_ids");
-    out.to = parse_audience(db::get<std::string>(r, "audience")).value();
+    const auto name = db::get<std::string>(r, "audience");
+    out.to = parse_audience(name).value_or(audience{audience::kind::filtered, 0, name});
+    if (const auto filter = db::get_optional<std::string>(r, "filter"))
+        out.filter = site::audience_from_json(nlohmann::json::parse(*filter));
     out.text = db::get<std::string>(r, "body");
     out.state = db::get<std::string>(r, "stage");
     out.all_settled = db::get<int>(r, "settled");
+    return out;
+}
+
+// Automated messages need none: they belong to the course, and outlast whoever enabled them.
+std::vector<std::string> rights_required_by(const broadcast& b)
+{
+    if (b.is_automatic)
+        return {};
+    if (!b.filter)
+        return {std::to_string(b.courses.front()) + ":students"};
+    auto out = b.filter->required;
+    if (b.filter->is_whole_school && b.filter->parts.front().term.kind == "contacts")
+        out.emplace_back("school:owner"); // no course has this name, so only admins have it
     return out;
 }
 
@@ -136,7 +167,8 @@ void save_broadcast_draft(db::transaction& tx, const broadcast& b)
 {
     tx.exec(delete_drafts, b.written_by);
     tx.exec(insert_draft, b.id, b.bot, b.courses, to_string(b.to), b.student, b.subject, b.text, b.is_offer,
-        b.is_automatic, b.written_by, b.chat_id);
+        b.is_automatic, b.written_by, b.chat_id,
+        b.filter ? std::optional(site::audience_to_json(*b.filter).dump()) : std::nullopt, rights_required_by(b), b.send_at);
 }
 
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id)
@@ -146,12 +178,17 @@ std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& i
 }
 
 std::vector<broadcast> list_recent_broadcasts(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int limit, int skipped)
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit, int skipped)
 {
     std::vector<broadcast> out;
-    for (const auto& r : tx.exec(select_last, courses, limit, skipped))
+    for (const auto& r : tx.exec(select_last, courses, limit, skipped, reader))
         out.push_back(broadcast_from_row(r));
     return out;
+}
+
+bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, const base::uuid& id)
+{
+    return !tx.exec(select_has_rights, id, person).empty();
 }
 
 bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b)
@@ -161,7 +198,8 @@ bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast
     // A message to one person stays out of the log, which could not erase it with that person.
     if (!b.is_automatic)
         audit_broadcast(tx, by, b, "broadcast.send",
-            {{"audience", audience_kind_name(b.to.who)}, {"text", b.student ? "" : b.text}});
+            {{"audience", b.to.terms.empty() ? audience_kind_name(b.to.who) : b.to.terms},
+                {"text", b.student ? "" : b.text}});
     tx.wake_after_commit(broadcasts_topic);
     return true;
 }
@@ -184,6 +222,16 @@ void cancel_queued_messages(db::transaction& tx, const broadcast& b)
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx)
 {
     return db::column<base::uuid>(tx.exec(select_active), "broadcast_id");
+}
+
+bool stop_if_rights_are_lost(db::transaction& tx, const base::uuid& id)
+{
+    return tx.exec(stop_without_rights, id).affected_rows() > 0;
+}
+
+void record_mail_setup(db::transaction& tx, bool has_server)
+{
+    tx.exec(upsert_mail_setup, has_server);
 }
 
 std::optional<broadcast> lock_active_broadcast(db::transaction& tx, const base::uuid& id)

@@ -8,6 +8,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
+#include "coursegate/site/audience.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -22,6 +23,7 @@ struct broadcast
     std::vector<std::int64_t> courses; // at least one
     std::string course_title;          // of all of them
     audience to{};
+    std::optional<site::audience> filter{}; // `to`, as the writer's rights allowed it; nullopt: `to` in `courses`
     std::optional<base::uuid> student{}; // the recipient of audience::kind::one
     std::string subject;                 // like `text`, as in domain/message_templates.hpp
     std::string text;
@@ -33,7 +35,10 @@ struct broadcast
     std::int64_t chat_id = 0;    // the author's chat, for progress reports
     std::int64_t message_id = 0; // the message that shows the progress; 0: none
 
-    std::string state = "draft"; // accepted, sending, stopping, done, stopped
+    std::optional<base::time_point> send_at{}; // nullopt: at once
+
+    std::string state = "draft";  // scheduled, accepted, sending, stopping, done, stopped
+    bool has_lost_rights = false; // it was stopped because its writer may no longer send it
     int recipients = 0;
     int queued = 0;      // the first N recipients are in a queue or were skipped
     int all_settled = 0; // the first N recipients have a known outcome
@@ -56,11 +61,14 @@ inline constexpr const char* broadcasts_topic = "telegram.broadcasts"; // transa
 // `is_offer` changes; if it is a sent broadcast's, nothing does.
 void save_broadcast_draft(db::transaction& tx, const broadcast& b);
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id);
-// Newest first, drafts left out; `courses`: only broadcasts that concern no other course.
-std::vector<broadcast> list_recent_broadcasts(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int limit, int skipped = 0);
+// Scheduled ones first, then newest first; drafts are left out. `courses`: only broadcasts that concern no other course,
+// and for whose audience `reader` has the rights.
+std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
+    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit, int skipped = 0);
+// Whether the person has the rights that the broadcast's audience needs.
+bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, const base::uuid& id);
 
-// Accepts a draft. Returns false and changes nothing if the broadcast is no longer a draft, because a button can be
+// Accepts or schedules a draft. Returns false and changes nothing if the broadcast is no longer a draft, because a button can be
 // pressed twice. Starts and stops are written to the audit log, but for the starts of automated messages.
 bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& b);
 // Messages that no sender has claimed are dropped in the same transaction.
@@ -68,8 +76,11 @@ void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast&
 // Also drops messages that returned to their queue since the stop, after a rate limit or an outage.
 void cancel_queued_messages(db::transaction& tx, const broadcast& b);
 
-// For the broadcaster.
+// For the broadcaster. Accepts the scheduled broadcasts that are due, in the same statement.
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx);
+// Sets the broadcast to "stopping" if its writer has lost a right that it needs. Returns whether it did.
+bool stop_if_rights_are_lost(db::transaction& tx, const base::uuid& id);
+void record_mail_setup(db::transaction& tx, bool has_server);
 // Locks the broadcast's row until the transaction ends; nullopt if the broadcast is over.
 std::optional<broadcast> lock_active_broadcast(db::transaction& tx, const base::uuid& id);
 

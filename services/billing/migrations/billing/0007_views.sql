@@ -69,13 +69,14 @@ create view v_star_payment_orders as select payment_id, order_id from payments w
 -- Gifts are left out: staff entered their addresses.
 create view v_order_emails as select order_id, email from orders where given_by is null;
 
+-- Consent counts in the courses of the seller who received it. Courses without a seller share placeholder_seller_id(),
+-- so there it counts in the order's own.
 create view v_offer_consents as
-    select user_id, created_at as given_at, offers_consent as words from orders where offers_consent is not null;
-
--- A seller can message anyone who placed an order themselves, whatever its outcome.
-create view v_orderers as
-    select o.user_id, c.course_id from orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint)
-    where o.given_by is null;
+    select o.user_id, o.created_at as given_at, o.offers_consent as words,
+        case when o.seller_id = placeholder_seller_id() then array(select course_id from order_courses c where c.order_id = o.order_id)
+            else array(select course_id from seller_courses c where c.seller_id = o.seller_id) end as courses,
+        case when o.seller_id = placeholder_seller_id() then o.title else s.name end as seller
+    from orders o join sellers s using (seller_id) where o.offers_consent is not null;
 
 -- A seller's staff are those who hold a permission in all of the seller's courses. Nobody reports the receipts that a
 -- seller issues manually as done, so they stay for three days.

@@ -24,7 +24,7 @@ nlohmann::json broadcast_json(const broadcast& b)
     return {{"broadcast_id", base::to_string(b.id)}, {"course_ids", b.courses}, {"audience", to_string(b.to)},
         {"subject", b.subject}, {"text", b.text}, {"is_offer", b.is_offer}, {"is_automatic", b.is_automatic},
         {"state", b.state}, {"recipients", b.recipients}, {"outcomes", outcomes},
-        {"created_at", base::to_iso8601(b.created_at)}};
+        {"send_at", site::json_of(b.send_at)}, {"has_lost_rights", b.has_lost_rights}, {"created_at", base::to_iso8601(b.created_at)}};
 }
 
 // A text that is left out is the default, and so is the subject that is left out with it.
@@ -45,10 +45,15 @@ struct broadcast_input
     broadcast_target to;
     message_content content;
     bool is_offer = false;
+    std::optional<base::time_point> send_at{};
 
     broadcast to_broadcast(db::transaction& tx, const site::visitor& who) const
     {
         auto out = resolve_broadcast_target(tx, who, to).draft;
+        if (out.courses.empty())
+            throw site::not_found("Course not found.", "course_id");
+        if (send_at)
+            out.send_at = validate_send_time(*send_at, "send_at");
         out.subject = content.subject;
         out.text = content.text;
         out.is_offer = is_offer;
@@ -61,7 +66,8 @@ broadcast_input parse_broadcast_input(
 {
     site::body_reader body(request);
     broadcast_input out;
-    out.to.course_id = site::validate_id(body.integer("course_id"), "course_id");
+    if (const auto course_id = body.optional_integer("course_id"))
+        out.to.course_id = site::validate_id(*course_id, "course_id");
     out.to.student = body.optional_text("user_id", site::validate_uuid);
     const auto named = body.optional_text("audience", validate_audience);
     if (named.has_value() == out.to.student.has_value())
@@ -69,6 +75,7 @@ broadcast_input parse_broadcast_input(
     out.to.to = named.value_or(audience{});
     out.content = parse_content(body, ctx, out.to.to.who, who);
     out.is_offer = body.optional_flag("is_offer").value_or(false);
+    out.send_at = body.optional_text("send_at", site::validate_time);
     body.reject_unread_fields();
     return out;
 }
@@ -111,7 +118,7 @@ async::task<http::response> list_broadcasts_route(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), limit + 1, skipped);
+        return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, limit + 1, skipped);
     };
     auto all = co_await ctx.bot_ctx.db.read_once(read);
     const auto next = [&](const broadcast&) { return std::to_string(skipped + limit); };
@@ -128,7 +135,7 @@ async::task<http::response> get_broadcast_route(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        auto out = broadcast_json(load_visible_broadcast(tx, rights_of(who), id));
+        auto out = broadcast_json(load_visible_broadcast(tx, who, id));
         const auto shape = [](const recipient_outcome& r) {
             return nlohmann::json{{"user_id", site::json_or_null(r.user_id)}, {"outcome", r.outcome}};
         };

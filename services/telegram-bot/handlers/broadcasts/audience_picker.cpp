@@ -33,7 +33,7 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
             all.push_back({who, 0});
         all.push_back({audience::kind::quiet, 7});
         for (const auto& a : all)
-            out.sizes.emplace_back(a, count_audience(tx, course_id, a));
+            out.sizes.emplace_back(a, site::count_audience(tx, audience_in_courses(a, {course_id})));
         return out;
     };
     const auto found = co_await ctx.db.snapshot(read);
@@ -66,27 +66,17 @@ response permission_denied_reply(const update_context& t)
 
 std::string audience_title(const texts::localizer& v, const audience& a, const std::string& lesson)
 {
-    const auto name = lesson.empty() ? std::to_string(a.number) : truncate_text(lesson, 80);
-    switch (a.who) {
-    case audience::kind::everybody:
-        return v.text(say("All students"));
-    case audience::kind::stuck:
-        return v.text(say("Stuck for a week"));
-    case audience::kind::away:
-        return v.text(say("Inactive for two weeks"));
-    case audience::kind::finishing:
-        return v.text(say("One lesson left"));
-    case audience::kind::one:
+    if (a.who == audience::kind::one)
         return v.text(say("One student"));
-    case audience::kind::quiet:
-        return v.plural(
-            say("Inactive on Stepik for {n} day"), say("Inactive on Stepik for {n} days"), a.number);
-    case audience::kind::passed:
-        return v.text(say("Passed “{lesson}”"), {{"lesson", name}});
-    case audience::kind::unpassed:
-        return v.text(say("Have not passed “{lesson}” yet"), {{"lesson", name}});
-    }
-    return {};
+    auto named = audience_in_courses(a, {});
+    if (!lesson.empty())
+        named.parts.front().title = truncate_text(lesson, 80);
+    return site::describe_audience(v, named);
+}
+
+std::string audience_title(const texts::localizer& v, const broadcast& b)
+{
+    return b.filter ? site::describe_audience(v, *b.filter) : audience_title(v, b.to);
 }
 
 async::task<response> show_course_picker(

@@ -3,6 +3,7 @@
 
 #include "domain/broadcast_audience_and_pacing.hpp"
 #include "handlers/staff/screens.hpp"
+#include "storage/broadcasts.hpp"
 
 #include <string>
 
@@ -23,5 +24,6 @@ async::task<response> show_lesson_picker(
 // "Passed “Loops”", as plain text; `lesson` is the lesson's title, if the audience names a lesson and the title is
 // known.
 std::string audience_title(const texts::localizer& tr, const audience& a, const std::string& lesson = {});
+std::string audience_title(const texts::localizer& tr, const broadcast& b);
 
 } // namespace coursegate::telegram_bot

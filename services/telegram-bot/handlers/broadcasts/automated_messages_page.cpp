@@ -40,7 +40,7 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
     out["audience"] = audience_title(v, b.to);
     out["is_on"] = a.is_on;
     out["reach"] =
-        found.reach.reachable() + found.reach.limited > 0 ? format_recipient_counts(v, found.reach) : "";
+        found.reach.reachable() + found.reach.limited > 0 ? format_recipient_counts(v, b.to, found.reach) : "";
     out["would_go"] = v.plural(texts::say("If enabled, this would be sent to {n} student now."),
         texts::say("If enabled, this would be sent to {n} students now."), found.reach.reachable());
     out["reply_to"] = found.example.reply_to;
@@ -55,7 +55,7 @@ async::task<http::response> show_automated_messages(const site_context& ctx, con
         const auto courses = resolve_broadcast_target(tx, who, target).draft.courses;
         if (courses.empty())
             return {{"no_course", true}};
-        nlohmann::json data{{"course", courses.front()}};
+        nlohmann::json data{{"course", courses.front()}, {"lacks_mail", !ctx.bot_ctx.has_mail}};
         const auto all = site::course_titles(tx, rights_of(who).editable_courses());
         data["course_title"] = site::find_course_title(all, courses.front());
         if (all.size() > 1)

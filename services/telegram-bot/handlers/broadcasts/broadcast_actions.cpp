@@ -2,6 +2,7 @@
 
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/request_error.hpp"
+#include "coursegate/site/text_validation.hpp"
 
 #include <algorithm>
 
@@ -29,12 +30,19 @@ transports available_transports(const bot_context& ctx, const std::string& prefe
 
 audience validate_audience(std::string_view name, const std::string& field)
 {
-    const auto found = name.empty() ? audience{} : parse_audience(name);
-    if (!found || found->who == audience::kind::one ||
-        (found->who == audience::kind::quiet && found->number > 3650))
-        throw site::invalid(field,
-            "Must be everybody, stuck, away, finishing, quiet_<days>, passed_<lesson> or unpassed_<lesson>.");
-    return *found;
+    const auto terms = site::to_string(site::parse_audience_terms(name, field));
+    if (terms.empty() || terms == "students")
+        return {};
+    auto older_name = terms;
+    std::ranges::replace(older_name, ':', '_');
+    return parse_audience(older_name).value_or(audience{audience::kind::filtered, 0, terms});
+}
+
+base::time_point validate_send_time(base::time_point t, const std::string& field)
+{
+    if (t <= base::now() || t > base::now() + std::chrono::days(90))
+        throw site::validation_error(field, texts::say("Select a time within the next 90 days."));
+    return t;
 }
 
 audience::kind validate_trigger(std::string_view name, const std::string& field)
@@ -72,9 +80,11 @@ targeted_draft resolve_broadcast_target(
         b.student = target.student;
         b.courses = {out.reader->course_id};
     }
-    else if (b.courses.size() > 1 &&
-             (b.to.who == audience::kind::passed || b.to.who == audience::kind::unpassed))
-        throw site::invalid("course_id", "A course is required for a lesson-based audience.");
+    else if (!b.courses.empty()) {
+        b.filter = site::require_audience(tx, who,
+            {site::parse_audience_terms(to_string(b.to), "audience"), target.course_id}, site::audience_use::message);
+        std::erase_if(b.courses, [&](auto c) { return !std::ranges::binary_search(b.filter->courses(), c); });
+    }
     for (const auto course_id : b.courses)
         b.course_title += (b.course_title.empty() ? "" : ", ") + site::find_course_title(titles, course_id);
     return out;
@@ -83,15 +93,17 @@ targeted_draft resolve_broadcast_target(
 void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast b)
 {
     save_broadcast_draft(tx, b);
-    if (start_broadcast(tx, by, b))
+    if (start_broadcast(tx, by, b) && !b.send_at)
         snapshot_recipients(tx, b, available_transports(ctx));
 }
 
-broadcast load_visible_broadcast(db::transaction& tx, const site::staff_rights& may, const base::uuid& id)
+broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, const base::uuid& id)
 {
+    const auto may = rights_of(who);
     const auto found = find_broadcast(tx, id);
     if (!found || found->state == "draft" ||
-        !std::ranges::all_of(found->courses, [&](auto c) { return may.can_view(c); }))
+        !std::ranges::all_of(found->courses, [&](auto c) { return may.can_view(c); }) ||
+        !(may.sees_all || has_rights_for_broadcast(tx, who.user_id, id)))
         throw site::not_found("Broadcast not found.", "id");
     return *found;
 }
@@ -104,7 +116,7 @@ bool can_stop_broadcast(const site::staff_rights& may, const broadcast& b)
 void authorize_and_stop(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& id)
 {
-    const auto b = load_visible_broadcast(tx, rights_of(who), id);
+    const auto b = load_visible_broadcast(tx, who, id);
     for (const auto course_id : b.courses)
         site::require_can_edit(rights_of(who), course_id, "id");
     stop_broadcast(tx, by, b);

@@ -22,6 +22,8 @@ struct broadcast_target
 };
 // An empty name is everybody. Throws site::request_error naming `field`.
 audience validate_audience(std::string_view name, const std::string& field);
+// Throws site::request_error naming `field` unless the time is ahead, and within 90 days.
+base::time_point validate_send_time(base::time_point t, const std::string& field);
 audience::kind validate_trigger(std::string_view name, const std::string& field);
 
 struct targeted_draft
@@ -35,11 +37,12 @@ targeted_draft resolve_broadcast_target(
     db::transaction& tx, const site::visitor& who, const broadcast_target& target);
 
 // Stores `b` with its recipients and wakes the broadcaster. Changes nothing if `b.id` was sent before. A crash before
-// COMMIT sends nothing; after it, any instance delivers the messages (broadcaster.hpp).
+// COMMIT sends nothing; after it, any instance delivers the messages (broadcaster.hpp). The recipients of a scheduled
+// broadcast are chosen when it is due.
 void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast b);
 
-// A sent broadcast, all of whose courses `may` sees. Throws site::request_error (not_found).
-broadcast load_visible_broadcast(db::transaction& tx, const site::staff_rights& may, const base::uuid& id);
+// A sent or scheduled broadcast, whose courses and audience `who` may see. Throws site::request_error (not_found).
+broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, const base::uuid& id);
 bool can_stop_broadcast(const site::staff_rights& may, const broadcast& b);
 // Throws site::request_error (not_found, forbidden).
 void authorize_and_stop(

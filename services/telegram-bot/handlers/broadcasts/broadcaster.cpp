@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds lease_duration{5000};
 constexpr std::chrono::milliseconds idle_interval{1000}; // while a broadcast is in progress
-constexpr std::chrono::seconds poll_interval{5}; // finds broadcasts that were started on another instance
+constexpr std::chrono::seconds poll_interval{5}; // finds broadcasts that are due, or began elsewhere
 constexpr auto cleanup_interval = 1h;
 constexpr std::chrono::seconds sleep_interval{5};
 
@@ -98,6 +98,8 @@ struct broadcaster::impl
         out.is_leader = db::is_still_leader(tx, as);
         if (!out.is_leader)
             return out;
+        if (stop_if_rights_are_lost(tx, id))
+            log::info("broadcast stopped: its writer has lost a right", {{"broadcast_id", id}});
         // This takes seconds in a large school. The row is locked only afterwards, so that "Stop" does not wait.
         const auto found = find_broadcast(tx, id);
         if (found && found->state == "accepted")
@@ -121,6 +123,8 @@ struct broadcaster::impl
                 capacity > 0 && b->queued < b->recipients; --capacity)
                 next.push_back(++b->queued);
         out.ready += enqueue_batch(tx, ctx, *b, assign_recipient_transports(tx, *b, next, by, "declined"));
+        if (b->state == "sending" && there.waiting > 0 && out.ready == 0)
+            withdraw_unwanted_messages(tx, *b, by);
         if (b->state == "stopping" && there.waiting == 0)
             b->state = "stopped";
         else if (b->state == "sending" && b->processed_count() >= b->recipients)
@@ -163,8 +167,14 @@ struct broadcaster::impl
     // Returns the delay until the next run.
     async::task<std::chrono::microseconds> run_once()
     {
+        if (!has_recorded_mail_setup) {
+            auto record = [this](db::transaction& tx) { record_mail_setup(tx, ctx.has_mail); };
+            co_await ctx.db.transact(record);
+            has_recorded_mail_setup = true;
+        }
+        // A scheduled broadcast is accepted once. After a crash the next leader finds it so, and chooses its recipients.
         auto list = [](db::transaction& tx) { return list_active_broadcasts(tx); };
-        const auto ids = co_await ctx.db.read_once(list);
+        const auto ids = co_await ctx.db.autocommit(list);
         if (ids.empty()) {
             batch_sizers.clear();
             co_await clean_up();
@@ -236,6 +246,7 @@ struct broadcaster::impl
     // The state and the settled count last reported to each author.
     std::map<base::uuid, std::pair<std::string, int>> reported;
     steady::time_point next_cleanup{};
+    bool has_recorded_mail_setup = false;
 };
 
 broadcaster::broadcaster(async::executor ex, bot_context& ctx) : impl_(std::make_shared<impl>(ex, ctx)) {}

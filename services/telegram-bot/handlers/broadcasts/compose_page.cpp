@@ -1,4 +1,4 @@
-// The form for a message to one student or many. "Send" sends only what the page has shown as its preview.
+// The form for a message to one person or an audience. "Send" and "Schedule" take only what the page has shown as its preview.
 #include "handlers/broadcasts/audience_picker.hpp"
 #include "handlers/broadcasts/broadcast_actions.hpp"
 #include "handlers/broadcasts/message_formatting.hpp"
@@ -10,6 +10,8 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/time_input.hpp"
 #include "coursegate/site/validation.hpp"
 
 #include <algorithm>
@@ -18,15 +20,17 @@ namespace coursegate::telegram_bot {
 
 struct compose_form
 {
-    std::string show, course, student, subject, text, is_offer;
+    std::string audience, course, student, subject, text, is_offer, send_at, time_zone, repeat;
+
+    site::time_input time() const { return {send_at, time_zone, repeat}; }
 };
-BOOST_DESCRIBE_STRUCT(compose_form, (), (show, course, student, subject, text, is_offer))
+BOOST_DESCRIBE_STRUCT(compose_form, (), (audience, course, student, subject, text, is_offer, send_at, time_zone, repeat))
 
 namespace {
 
 broadcast_target parse_target(const compose_form& submitted)
 {
-    broadcast_target out{validate_audience(submitted.show, "show")};
+    broadcast_target out{validate_audience(submitted.audience, "audience")};
     if (!submitted.course.empty())
         out.course_id = site::validate_stepik_id(submitted.course, "course");
     if (!submitted.student.empty())
@@ -52,16 +56,16 @@ std::string content_digest(const broadcast& b)
 nlohmann::json audience_chips(
     const texts::localizer& v, const compose_form& submitted, const audience& chosen)
 {
-    std::vector<audience> all(1);
+    std::vector<audience> all{{}, {audience::kind::filtered, 0, "contacts"}};
     for (const auto who : automation_triggers)
         all.push_back({who, 0});
-    if (std::ranges::find(all, chosen) == all.end())
-        all.push_back(chosen);
     auto out = nlohmann::json::array();
+    if (std::ranges::find(all, chosen) == all.end())
+        return out; // the author comes from a list, which has chosen
     for (const auto& a : all)
         out.push_back({{"chip", audience_title(v, a)}, {"chosen", a == chosen},
             {"path",
-                "/admin/write?show=" + to_string(a) + "&course=" + base::percent_encode(submitted.course)}});
+                "/admin/write?audience=" + to_string(a) + "&course=" + base::percent_encode(submitted.course)}});
     return out;
 }
 
@@ -81,6 +85,7 @@ struct form_state
 {
     bool is_new = false;      // the content is not chosen yet
     bool has_changed = false; // "Send" was pressed for content that differs from the preview
+    std::string time_error{};
 };
 
 nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, const site::visitor& who,
@@ -107,12 +112,21 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     const auto found = preview_broadcast(tx, b, available_transports(ctx.bot_ctx));
     if (!b.text.empty())
         data["preview"] = preview_json(ctx.bot_ctx, v, b, found.example);
-    if (!b.text.empty() && found.reach.reachable() > 0)
-        data["send"] = v.plural(
-            texts::say("Send to {n} student"), texts::say("Send to {n} students"), found.reach.reachable());
+    if (const auto n = found.reach.reachable(); !b.text.empty() && n > 0)
+        data["send"] = b.to.who == audience::kind::filtered
+            ? v.plural(texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), n)
+            : v.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), n);
+    if (submitted.time_zone.empty())
+        submitted.time_zone = who.time_zone;
+    if (!b.text.empty())
+        data.update(site::time_choices(v, submitted.time()));
+    if (!state.time_error.empty())
+        data["wrong"]["send_at"] = state.time_error;
+    data["is_scheduling"] = !submitted.send_at.empty() || !state.time_error.empty();
     data["has_changed"] = state.has_changed;
-    data["reach"] = format_recipient_counts(v, found.reach);
-    data["has_unreachable"] = found.reach.unreachable > 0;
+    data["reach"] = format_recipient_counts(v, b.to, found.reach);
+    data["lacks_mail"] = !ctx.bot_ctx.has_mail;
+    data["has_unreachable"] = found.reach.unreachable > 0 && ctx.bot_ctx.has_mail;
     data["has_limited"] = found.reach.limited > 0;
     data["daily_limit"] = daily_cold_message_limit;
     if (found.reach.told_before > 0)
@@ -127,6 +141,9 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
         return data;
     }
     data["chips"] = audience_chips(v, submitted, b.to);
+    data["has_chips"] = !data["chips"].empty();
+    data["audience_title"] = audience_title(v, b);
+    data["list_path"] = "/admin/students?" + site::to_query_string({site::parse_audience_terms(to_string(b.to), "audience"), parse_target(submitted).course_id});
     if (const auto all = site::course_titles(tx, rights_of(who).editable_courses()); all.size() > 1)
         for (const auto& c : all)
             data["choice"]["courses"].push_back({{"id", c.course_id}, {"option", c.title},
@@ -147,7 +164,7 @@ async::task<http::response> compose_page(
 {
     site::query_reader query(request);
     compose_form submitted;
-    submitted.show = query.text("show").value_or("");
+    submitted.audience = query.text("audience").value_or(query.text("show").value_or(""));
     submitted.course = query.text("course").value_or("");
     submitted.student = query.text("student").value_or("");
     query.reject_unread_fields();
@@ -160,9 +177,11 @@ async::task<http::response> handle_compose_form(
     const site_context& ctx, http::request& request, const site::visitor& who)
 {
     auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto submitted = site::read_fields<compose_form>(f, {"is_offer"});
+    const auto submitted = site::read_fields<compose_form>(f, {"is_offer", "send_at", "time_zone", "repeat"});
     const auto id = site::validate_uuid(f.text("once"), "once");
-    const auto previewed = f.text_if_sent("send"); // the button's value
+    const auto sent = f.text_if_sent("send"); // each button has the digest as its value
+    const auto scheduled = f.text_if_sent("schedule");
+    const auto previewed = scheduled ? scheduled : sent;
     f.reject_unread_fields();
     form_state state;
     if (!previewed)
@@ -173,10 +192,17 @@ async::task<http::response> handle_compose_form(
         validate_and_set_content(b, submitted);
         b.id = id;
         state.has_changed = content_digest(b) != *previewed;
-        if (!state.has_changed && !b.courses.empty())
-            send_broadcast(tx, ctx.bot_ctx, by, std::move(b));
+        if (state.has_changed || b.courses.empty() || find_broadcast(tx, id))
+            return;
+        if (scheduled)
+            b.send_at = validate_send_time(site::validate_time_input(submitted.time(), "send_at"), "send_at");
+        else if (!submitted.send_at.empty())
+            throw site::validation_error("send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
+        send_broadcast(tx, ctx.bot_ctx, by, std::move(b));
     };
     const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact(send));
+    if (error.field == "send_at")
+        state.time_error = error.sentence;
     if (!error.empty() || state.has_changed)
         co_return co_await render_compose_form(ctx, who, submitted, state);
     co_return http::response::redirect("/admin/letters/" + base::to_string(id));

@@ -20,8 +20,8 @@ nlohmann::json history_row(const texts::localizer& v, const broadcast& b)
                     : !b.text.empty()
                         ? truncate_text(render_broadcast_text(b.text, {"", "…", b.course_title}).plain, 60)
                         : v.text(texts::say("Message"))},
-        {"when", v.format_time(b.created_at)}, {"course_title", b.course_title},
-        {"audience", audience_title(v, b.to)},
+        {"when", v.format_time(b.send_at.value_or(b.created_at))}, {"course_title", b.course_title},
+        {"audience", audience_title(v, b)},
         {"writer", b.is_automatic ? v.text(texts::say("sent automatically")) : b.author},
         {"result", format_delivery_summary(v, b)}};
 }
@@ -33,7 +33,7 @@ async::task<http::response> broadcast_list_page(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), history_rows + 1, skipped);
+        return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, history_rows + 1, skipped);
     };
     auto all = co_await ctx.bot_ctx.db.read_once(read);
     const site::page_translator v(ctx.pages, who);
@@ -54,7 +54,7 @@ async::task<http::response> broadcast_details_page(
     query.reject_unread_fields();
     broadcast b;
     auto read = [&](db::transaction& tx) {
-        b = load_visible_broadcast(tx, rights_of(who), id);
+        b = load_visible_broadcast(tx, who, id);
         return list_recipient_outcomes(tx, id, skipped, history_rows + 1);
     };
     auto readers = co_await ctx.bot_ctx.db.snapshot(read);
@@ -62,6 +62,8 @@ async::task<http::response> broadcast_details_page(
     data["text"] = site::render_message(site::parse_message(b.text)).html;
     data["is_under_way"] = b.is_in_progress();
     data["may_stop"] = b.is_in_progress() && b.state != "stopping" && can_stop_broadcast(rights_of(who), b);
+    data["may_cancel"] = b.state == "scheduled" && can_stop_broadcast(rights_of(who), b);
+    data["lacks_mail"] = !ctx.bot_ctx.has_mail && (b.state == "scheduled" || b.declined > 0);
     if (site::drop_extra_row(readers, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
     for (const auto& r : readers)

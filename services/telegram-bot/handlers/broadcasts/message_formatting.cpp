@@ -4,6 +4,7 @@
 #include "handlers/staff/screens.hpp"
 
 #include "coursegate/courses/author_contact.hpp"
+#include "coursegate/texts/time_zone_names.hpp"
 
 namespace coursegate::telegram_bot {
 
@@ -79,11 +80,13 @@ message_content to_email(const bot_context& ctx, const broadcast& b, const recip
     return out;
 }
 
-std::string format_recipient_counts(const texts::localizer& v, const recipient_counts& n)
+std::string format_recipient_counts(const texts::localizer& v, const audience& to, const recipient_counts& n)
 {
     if (n.total() == 0)
         return v.text(say("There are no recipients right now."));
-    return v.plural(say("{n} student"), say("{n} students"), n.total()) + ": " + format_counts(v, n);
+    const auto total = to.who == audience::kind::filtered ? v.plural(say("{n} recipient"), say("{n} recipients"), n.total())
+        : v.plural(say("{n} student"), say("{n} students"), n.total());
+    return total + ": " + format_counts(v, n);
 }
 
 recipient_counts delivery_counts(const broadcast& b)
@@ -93,6 +96,13 @@ recipient_counts delivery_counts(const broadcast& b)
 
 std::string format_delivery_summary(const texts::localizer& v, const broadcast& b)
 {
+    if (b.state == "scheduled")
+        return v.text(say("Scheduled for {time}. Recipients are chosen at that time."),
+            {{"time", v.format_time(*b.send_at) + " (" + texts::format_time_zone(v, v.time_zone(), *b.send_at) + ")"}});
+    if (b.has_lost_rights && b.recipients == 0)
+        return v.text(say("Not sent: its author no longer has permission to message these people."));
+    if (b.state == "stopped" && b.send_at && b.recipients == 0)
+        return v.text(say("Cancelled before sending."));
     if (b.state == "accepted")
         return v.text(say("Your broadcast is being sent. You can track its progress here."));
     auto counts = format_counts(v, delivery_counts(b));
@@ -102,7 +112,8 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
     const auto state = b.state == "done"      ? say("Sent")
                        : b.state == "sending" ? say("Sending")
                                               : say("Stopped");
-    return v.text(state) + (counts.empty() ? "" : ": ") + counts + ".";
+    return v.text(state) + (counts.empty() ? "" : ": ") + counts + "." +
+           (b.has_lost_rights ? " " + v.text(say("Its author no longer has permission to message these people.")) : "");
 }
 
 message progress_message(const texts::localizer& v, const broadcast& b)

@@ -25,7 +25,7 @@ message to_telegram_message(const bot_context& ctx, const broadcast& b, const re
 message_content to_email(const bot_context& ctx, const broadcast& b, const recipient& r);
 
 // "22 students: 9 via Telegram, 12 by email, 1 unreachable"
-std::string format_recipient_counts(const texts::localizer& v, const recipient_counts& n);
+std::string format_recipient_counts(const texts::localizer& v, const audience& to, const recipient_counts& n);
 // The outcomes of a broadcast so far, as counts and as text in the same format.
 recipient_counts delivery_counts(const broadcast& b);
 std::string format_delivery_summary(const texts::localizer& v, const broadcast& b);

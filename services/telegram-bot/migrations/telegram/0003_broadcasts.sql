@@ -11,7 +11,7 @@ create table broadcasts (
     broadcast_id uuid primary key,
     bot text not null,
     course_id bigint not null,
-    audience text not null, -- 'everybody', 'quiet_7', 'passed_<lesson>', …
+    audience text not null, -- 'everybody', 'quiet_7', 'one', 'attended:<id>,-event_buyers:<id>', …
     body text not null, -- plain, as the author wrote it
     written_by uuid not null,
     chat_id bigint not null, -- the author's, where its progress is reported …
@@ -37,12 +37,18 @@ create table broadcasts (
     is_automatic boolean not null default false,
     by_mail integer not null default 0, -- of `sent`
     limited integer not null default 0, -- left out by the daily limit
+    filter jsonb, -- the site::audience that the writer's rights allowed; null: `audience` in `courses`
+    required text[] not null default '{}', -- the rights that its writer and its readers need, such as '5:sales'
+    send_at timestamptz, -- null: it was not scheduled
+    has_lost_rights boolean not null default false, -- stopped because its writer no longer had `required`
     constraint broadcasts_state_known
-        check (state in ('draft', 'confirmed', 'running', 'accepted', 'sending', 'stopping', 'done', 'stopped'))
+        check (state in ('draft', 'scheduled', 'confirmed', 'running', 'accepted', 'sending', 'stopping', 'done', 'stopped'))
 ) with (fillfactor = 50);
 create index broadcasts_under_way on broadcasts (started_at) where state in ('confirmed', 'running', 'stopping');
 create index broadcasts_by_age on broadcasts (created_at);
 create index broadcasts_to_send on broadcasts (started_at) where state in ('accepted', 'sending');
+create index broadcasts_scheduled on broadcasts (send_at) where state = 'scheduled';
+create index broadcasts_by_start on broadcasts (started_at);
 create index broadcasts_by_student on broadcasts (student) where student is not null;
 
 -- Kept for a year. A row is written once more, when the outcome of its message is known.
@@ -62,6 +68,13 @@ create table broadcast_recipients (
 create index broadcast_recipients_open on broadcast_recipients (broadcast_id, place) where outcome is null;
 create index broadcast_recipients_by_user on broadcast_recipients (user_id);
 create index broadcast_recipients_strangers on broadcast_recipients (broadcast_id) where is_stranger;
+
+-- Whether the instance that started last has a mail server, for Health.
+create table mail_setup (
+    only_one boolean primary key default true check (only_one),
+    has_server boolean not null
+);
+create view v_mail_setup as select has_server from mail_setup;
 
 create table automatic_letters (
     course_id bigint not null,
@@ -111,87 +124,53 @@ language sql stable as $$
             order by module_position, lesson_position limit 1)) as lesson_id offset 0) ahead
     where lesson_id is not null $$;
 
--- The students who have passed all lessons of a course but one. Each of them has passed one of the last two lessons, so
--- nobody else's passes are counted.
-create function finishing_students(course bigint) returns table (stepik_user_id bigint) language sql stable as $$
-    with lessons as materialized (
-        select * from learning.v_structure where course_id = course and not vanished and gradable_steps > 0)
-    select stepik_user_id from (
-        select distinct stepik_user_id from learning.v_lesson_state where course_id = course and passed and lesson_id = any (
-            array(select lesson_id from lessons order by module_position desc, lesson_position desc limit 2)) offset 0) far
-    where (select count(*) - 1 from lessons) = (
-        select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
-        where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed) $$;
+-- Whether the person has all these rights now, as an admin, an author or a member of a team. The nil id is the admin
+-- token.
+create function has_rights(person uuid, required text[]) returns boolean language sql stable as $$
+    select person = '00000000-0000-0000-0000-000000000000' or not exists (select from unnest(required) one
+        where not exists (select from accounts.v_roles r where r.user_id = person
+                and (r.role = 'admin' or r.role = 'author' and r.course_id::text = split_part(one, ':', 1)))
+            and not exists (select from accounts.v_team_members m where m.user_id = person
+                and m.course_id::text = split_part(one, ':', 1) and split_part(one, ':', 2) = any (m.rights || '{member}'))) $$;
 
--- The people of an audience, each once, with the course that they visited last. `number` is days for the kind 'quiet',
--- and a lesson's id for 'passed' and 'unpassed'. 'stuck' and 'away' are the filters of the site's list of students.
-create function audience_members(courses bigint[], kind text, number bigint, student uuid)
-returns table (user_id uuid, course_id bigint, last_viewed timestamptz, by_enrolment boolean) language sql stable as $$
-    -- All kinds but 'everybody' select by work on Stepik.
-    with active as not materialized (
-        select course_id, user_id, stepik_user_id, true as is_enrolled, since, until, last_viewed
-        from accounts.v_user_enrolments where course_id = any (courses) and not is_teacher and left_at is null),
-    -- One branch for each kind: the planner drops the others, and joins the one that is left as a whole.
-    chosen as (
-        select course_id, user_id, stepik_user_id, is_enrolled, since, until, last_viewed
-        from accounts.v_course_students where course_id = any (courses) and not is_teacher and kind = 'everybody'
-        union all
-        select * from active
-        where kind = 'quiet' and coalesce(last_viewed, since) < now() - number * interval '1 day'
-        union all
-        select * from active e where kind = 'passed' and exists (select from learning.v_lesson_state l
-            where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, number, e.stepik_user_id) and l.passed
-                and l.course_id = any (courses))
-        union all
-        select * from active e where kind = 'unpassed' and not exists (select from learning.v_lesson_state l
-            where (l.course_id, l.lesson_id, l.stepik_user_id) = (e.course_id, number, e.stepik_user_id) and l.passed
-                and l.course_id = any (courses))
-        union all
-        select e.* from active e join accounts.v_people_in_need p using (course_id, stepik_user_id)
-        where kind in ('stuck', 'away') and p.need = kind and (kind = 'stuck' or not exists (select from active o
-            where o.stepik_user_id = e.stepik_user_id and o.last_viewed >= now() - interval '14 days'))
-        union all
-        select e.* from unnest(courses) c (id) cross join lateral telegram.finishing_students(c.id) f
-        join active e on e.course_id = c.id and e.stepik_user_id = f.stepik_user_id where kind = 'finishing'),
-    found as (
-        select user_id, course_id, last_viewed, is_enrolled as by_enrolment from chosen
-        -- Access has not ended. With ">" the planner would expect to lose two rows in three.
-        where greatest(coalesce(until, 'infinity'), now()) <> now()
-        union all
-        select student, audience_members.courses[1], null, false where kind = 'one')
-    -- After DISTINCT ON or "nth = 1" the planner would expect a few hundred people, and look each of them up singly.
-    select user_id, course_id, last_viewed, by_enrolment from (select *, row_number() over (
-        partition by user_id order by last_viewed desc nulls last, course_id, by_enrolment desc) as nth from found) f
-    where nth <= 1 $$;
-
--- In plpgsql, so that only the rows that need it pay for it.
+-- Whether the person has paid for something in the course, asked for something such as a ticket, or accepted a gift. In
+-- plpgsql, so that only the rows that need it pay for it.
 create function has_accepted_course(person uuid, courses bigint[]) returns boolean
 language plpgsql stable set plan_cache_mode = force_generic_plan as $$
 begin
-    return exists (select from accounts.v_course_students where user_id = person and course_id = any (courses) and has_accepted);
+    return exists (select from accounts.v_buyers where user_id = person and course_id = any (courses))
+        or exists (select from accounts.v_accepted_courses where user_id = person and course_id = any (courses))
+        or exists (select from accounts.v_course_students where user_id = person and course_id = any (courses) and has_accepted);
 end $$;
 
--- The people of an audience, and how a broadcast reaches each of them now. `bot`: the first of `bots` that the person
--- talks to, '' for email, null if unreachable. Telegram is for people who are enrolled, have paid or have accepted a
--- gift: of others the staff know only the email, and a count must not reveal more. `is_stranger`: one of those others,
--- or the person has not signed in to an account that an author made. What everybody needs is joined; the subqueries run
--- only for those who need them.
-create function delivery_routes(courses bigint[], kind text, number bigint, student uuid, writer uuid, is_offer boolean,
+-- How a broadcast reaches each of `people` now. `their_courses` has a course for each entry, out of `courses`; of a
+-- person's entries the course visited last counts. `bot`: the first of `bots` that the person talks to, '' for email,
+-- null if unreachable. Telegram is for people who are enrolled or have accepted the course: of others the staff know
+-- only the email, and a count must not reveal more. `is_stranger`: one of those others, or the person has not signed in
+-- to an account that an author made. Marketing consent counts for the seller who received it, or, if it was given in the
+-- profile, in the person's own courses. What everybody needs is joined; the subqueries run only for those who need them.
+create function delivery_routes(people uuid[], their_courses bigint[], courses bigint[], writer uuid, is_offer boolean,
     bots text[], has_mail boolean)
 returns table (user_id uuid, course_id bigint, last_viewed timestamptz, chat_id bigint, bot text, is_stranger boolean)
 language sql stable as $$
     select distinct on (r.user_id) r.user_id, r.course_id, r.last_viewed, coalesce(n.telegram_id, 0),
         case when x.user_id is not null or 'news' = any (n.muted_topics) then null
             when t.bot is not null and n.by_telegram and (k.is_enrolled or k.has_accepted) then t.bot
-            when has_mail and n.by_email and n.email <> '' and (not is_offer or p.wants_offers or exists (
-                select from accounts.v_offer_consents o
-                where o.user_id = r.user_id and o.given_at > coalesce(p.offers_decided_at, '-infinity'))) then ''
+            when has_mail and n.by_email and n.email <> '' and (not is_offer
+                or p.wants_offers and (k.is_enrolled or k.has_accepted) or exists (select from accounts.v_offer_consents o
+                    where o.user_id = r.user_id and r.course_id = any (o.courses)
+                        and o.given_at > coalesce(p.offers_decided_at, '-infinity') offset 0)) then ''
         end,
         (not k.is_enrolled or (n.telegram_id is null
             and exists (select from accounts.v_stepik_notes s where s.user_id = r.user_id)
             and not exists (select from accounts.v_emails m where m.user_id = r.user_id and m.proved_at is not null)))
             and not k.has_accepted
-    from telegram.audience_members(courses, kind, number, student) r
+    -- After DISTINCT ON or "nth = 1" the planner would expect a few hundred people, and look each of them up singly.
+    from (select * from (select m.user_id, m.course_id, e.last_viewed, e.user_id is not null as is_enrolled,
+            row_number() over (partition by m.user_id order by e.last_viewed desc nulls last, e.user_id, m.course_id) as nth
+        from (select unnest(people), unnest(their_courses)) m (user_id, course_id)
+        left join accounts.v_user_enrolments e on e.user_id = m.user_id and e.course_id = m.course_id
+            and e.course_id = any (delivery_routes.courses)) f where nth <= 1) r
     left join accounts.v_notice_settings n on n.user_id = r.user_id
     left join accounts.v_readers p on p.user_id = r.user_id and is_offer
     left join accounts.v_refused_senders x on x.user_id = r.user_id
@@ -200,28 +179,25 @@ language sql stable as $$
     left join telegram.chats t on t.bot = any (delivery_routes.bots) and t.chat_id = n.telegram_id and not t.is_group and t.gone_at is null
         and (t.bot, r.course_id) not in (select b.name, c.id from telegram.bots b, unnest(delivery_routes.courses) c (id)
             where b.courses <> '{}' and c.id <> all (b.courses))
-    cross join lateral (select r.by_enrolment or exists (select from accounts.v_user_enrolments e
-            where e.user_id = r.user_id and e.course_id = r.course_id) as is_enrolled,
-        exists (select from accounts.v_buyers b where b.user_id = r.user_id and b.course_id = r.course_id)
-            or telegram.has_accepted_course(r.user_id, array[r.course_id]) as has_accepted) k
+    cross join lateral (select r.is_enrolled, telegram.has_accepted_course(r.user_id, array[r.course_id]) as has_accepted) k
     order by r.user_id, array_position(delivery_routes.bots, t.bot) $$;
 
 -- The same for one person; always one row.
 create function delivery_route(person uuid, course bigint, writer uuid, is_offer boolean, bots text[], has_mail boolean)
 returns table (bot text) language sql stable as $$
-    select bot from telegram.delivery_routes(array[course], 'one', 0, person, writer, is_offer, bots, has_mail) $$;
+    select bot from telegram.delivery_routes(array[person], array[course], array[course], writer, is_offer, bots, has_mail) $$;
 
 -- The recipients that a message would reach now; the count before sending and the list of recipients both come from
 -- here. `outcome` is null for people who get the message. The daily limit counts for all courses of these courses'
 -- authors together. An automated message skips users already notified for the trigger, and those who have not been on
 -- Stepik for 30 days.
-create function resolve_recipients(courses bigint[], kind text, number bigint, student uuid, writer uuid, is_offer boolean,
-    is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
+create function resolve_recipients(people uuid[], their_courses bigint[], courses bigint[], kind text, writer uuid,
+    is_offer boolean, is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
 returns table (user_id uuid, course_id bigint, occasion text, was_told boolean, chat_id bigint, bot text, is_stranger boolean, outcome text)
 language sql stable as $$
     with found as materialized (
         select r.user_id, r.course_id, o.occasion, t.was_told, r.chat_id, r.bot, r.is_stranger
-        from telegram.delivery_routes(courses, kind, number, student, writer, is_offer, bots, has_mail) r
+        from telegram.delivery_routes(people, their_courses, courses, writer, is_offer, bots, has_mail) r
         cross join lateral (select case kind when 'finishing' then kind
             when 'away' then 'away/' || (r.last_viewed at time zone 'UTC')::date
             when 'stuck' then 'stuck/' || coalesce((select lesson_id from telegram.next_lesson_of(r.user_id, r.course_id)), 0)
@@ -233,7 +209,7 @@ language sql stable as $$
         when is_stranger and user_id >= (select user_id from found where is_stranger and bot is not null order by user_id
             limit 1 offset greatest(0, strangers_a_day - (select count(*) from telegram.broadcasts b
                 join telegram.broadcast_recipients r using (broadcast_id)
-                where b.created_at > now() - interval '3 days' and b.started_at > now() - interval '1 day' and r.is_stranger
+                where b.started_at > now() - interval '1 day' and r.is_stranger
                     and (r.course_id = any (resolve_recipients.courses) or r.course_id in (
                         select theirs.course_id from accounts.v_roles a join accounts.v_roles theirs using (user_id, role)
                         where role = 'author' and a.course_id = any (resolve_recipients.courses))))))
