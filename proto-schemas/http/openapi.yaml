@@ -1437,7 +1437,9 @@ paths:
         begins with an apostrophe. Dates are in the caller's time zone. Each course gets an audit log entry.
       parameters:
         - {name: q, in: query, description: "Part of a name or an email address, or a Stepik ID.", schema: {type: string, maxLength: 100}}
-        - {name: show, in: query, schema: {type: string, enum: [stuck, away, no-account]}}
+        - {name: audience, in: query, description: "Filters as in the URL of `/admin/students`, such as `stuck,-guests`. Defaults to all contacts.", schema: {type: string}}
+        - {name: course, in: query, description: "Only the people of this course.", schema: {type: integer, format: int64, minimum: 1}}
+        - {name: show, in: query, description: "Instead of `audience`.", schema: {type: string, enum: [stuck, away, no-account]}}
         - {name: lang, in: query, description: "The language of the column headers. Defaults to Accept-Language, then English.", schema: {$ref: '#/components/schemas/Locale'}}
       responses:
         '200':

@@ -568,7 +568,7 @@ components:
         is_offer: {type: boolean}
         is_automatic: {type: boolean}
         state: {type: string, enum: [scheduled, accepted, sending, stopping, done, stopped]}
-        send_at: {type: [string, 'null'], format: date-time}
+        send_at: {type: string, format: date-time, nullable: true}
         has_lost_rights: {type: boolean, description: It was stopped because its author may no longer message this audience.}
         recipients: {type: integer}
         outcomes: {$ref: '#/components/schemas/Reach'}

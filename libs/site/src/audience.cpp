@@ -243,10 +243,11 @@ nlohmann::json audience_actions(
     const bool is_counted = count.has_value();
     if (!is_counted)
         count = count_audience(tx, to_message ? *to_message : *to_download);
-    if (*count == 0)
+    // An event's attendees can get a scheduled message before there are any.
+    if (*count == 0 && !(is_counted && to_message && !to_message->parts.front().title.empty()))
         return nullptr;
     return {{"query", to_query_string(filter)}, {"count", *count}, {"can_message", to_message.has_value()},
-        {"can_download", to_download.has_value()}, {"can_filter", to_message && !is_counted}};
+        {"can_download", to_download && *count > 0}, {"can_filter", to_message && !is_counted}};
 }
 
 } // namespace coursegate::site

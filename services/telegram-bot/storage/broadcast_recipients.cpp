@@ -45,7 +45,7 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     cross join lateral (select e.stepik_user_id is not null
         or exists (select from accounts.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
       exists (select from access.v_grants g where g.user_id = $1 and g.course_id = c.course_id) as has_video,
-      exists (select from accounts.contacts_among(array[$1::uuid], false, array[c.course_id], '')) as is_contact) k
+      exists (select from accounts.v_contacts o where o.user_id = $1 and o.course_id = c.course_id) as is_contact) k
     where r.user_id = $1 and (k.is_student or k.has_video or k.is_contact or $4
       or exists (select from accounts.v_emails m where m.user_id = $1 and m.made_by = 'user/' || $3::uuid))
     order by p.need desc nulls last, k.is_student desc, k.has_video or k.is_contact desc, c.course_id limit 1)"};

@@ -4,7 +4,6 @@
 #include "handlers/staff/screens.hpp"
 
 #include "coursegate/courses/author_contact.hpp"
-#include "coursegate/texts/time_zone_names.hpp"
 
 namespace coursegate::telegram_bot {
 
@@ -98,7 +97,7 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
 {
     if (b.state == "scheduled")
         return v.text(say("Scheduled for {time}. Recipients are chosen at that time."),
-            {{"time", v.format_time(*b.send_at) + " (" + texts::format_time_zone(v, v.time_zone(), *b.send_at) + ")"}});
+            {{"time", v.format_event_time(*b.send_at)}});
     if (b.has_lost_rights && b.recipients == 0)
         return v.text(say("Not sent: its author no longer has permission to message these people."));
     if (b.state == "stopped" && b.send_at && b.recipients == 0)

@@ -9,6 +9,7 @@
 #include "storage/operations/expiry_calendar.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/handler_responses.hpp"
 #include "coursegate/site/icalendar.hpp"
@@ -85,12 +86,13 @@ async::task<http::response> render_calendar(
     const page_translator tr(g.pages, who);
     const expiry_filter filter{from, who.time_zone, expiries_per_page + 1, max_names_per_expiry};
     std::optional<base::time_point> link_since;
+    nlohmann::json data;
     auto body = [&](db::transaction& tx) {
+        data["audience_actions"] = site::audience_actions(tx, who, "expiring:30");
         link_since = calendar_link_created_at(tx, who.user_id);
         return list_expiries(tx, scope_of(staff_member_of(who)), filter);
     };
     auto found = co_await g.db.snapshot(body);
-    nlohmann::json data;
     add_expiries_by_day(data, tr, who, std::move(found));
     data["link_since"] = link_since ? tr.format_day(*link_since) : std::string();
     data["address"] = token.empty() ? token : g.urls.site + "/calendar/" + token + "/ends.ics";

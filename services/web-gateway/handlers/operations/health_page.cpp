@@ -269,6 +269,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
             failures_by_cause(tx, may.viewable_courses(), 0, max_shown),
             recent_boomstream_audits(tx, may.viewable_courses())};
         data["writes"] = write_pause_json(tx, tr, may);
+        data["lacks_mail"] = is_mail_server_missing(tx);
         data["absent_daemons"] = nlohmann::json::array();
         if (!has_health_module())
             for (const auto& name : list_offline_daemons(tx))

@@ -131,8 +131,8 @@ struct agenda_writer
     {
         agenda_line out{show, std::move(sentence), "", {}};
         if (rights_of(who, right::students).can_edit_any())
-            out.actions.push_back({tr.text(say("Message these students")), "/admin/write?show=" + show});
-        out.actions.push_back({tr.text(say("View list")), "/admin/students?show=" + show});
+            out.actions.push_back({tr.text(say("Message these students")), "/admin/write?audience=" + show});
+        out.actions.push_back({tr.text(say("View list")), "/admin/students?audience=" + show});
         lines.push_back(std::move(out));
     }
 

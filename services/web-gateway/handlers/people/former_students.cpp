@@ -9,6 +9,7 @@
 #include "storage/people/former_students.hpp"
 #include "storage/people/lesson_access_batches.hpp"
 
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -53,8 +54,10 @@ async::task<http::response> former_students_page(gateway& g, http::request& requ
     require_can_view(who, id);
     course c;
     std::vector<undoable_batch> undoable;
+    nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
         c = require_course(tx, id, "course");
+        actions = site::audience_actions(tx, who, "former", id);
         undoable = undoable_batches_in_course(tx, id);
         return list_former_students(tx, id);
     };
@@ -65,6 +68,7 @@ async::task<http::response> former_students_page(gateway& g, http::request& requ
     if (const auto done = request.query.get("done"))
         data["done"] = tr.text(
             *done == "undone" ? say("The change was undone.") : say("Their videos are being locked."));
+    data["audience_actions"] = actions;
     data["from"] = unenrolled_page_path(id);
     if (may_change)
         data["undoable"] = undoable_batches_json(tr, undoable);

@@ -4,6 +4,7 @@
 #include "handlers/middleware/last_seen_format.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
+#include "handlers/people/contact_filters.hpp"
 #include "handlers/people/student_page.hpp"
 #include "storage/accounts/unverified_stepik_ids.hpp"
 #include "storage/accounts/users.hpp"
@@ -12,7 +13,6 @@
 #include "storage/people/student_list.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -22,7 +22,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 namespace coursegate::web_gateway {
@@ -30,42 +29,6 @@ namespace {
 
 constexpr std::string_view section = "/admin/students";
 constexpr int students_per_page = 50;
-
-// A filter as a link.
-struct filter_chip
-{
-    student_list_segment segment;
-    std::string_view name; // the query parameter value
-    std::string_view title;
-};
-
-constexpr auto filter_chips = std::to_array<filter_chip>({
-    {student_list_segment::all, "", say("All")},
-    {student_list_segment::stuck, "stuck", say("Stuck")},
-    {student_list_segment::away, "away", say("Inactive")},
-    {student_list_segment::without_account, "no-account", say("No account")},
-});
-
-std::string filter_chip_url(const filter_chip& c)
-{
-    return std::string(section) + (c.name.empty() ? "" : "?show=") + std::string(c.name);
-}
-
-const filter_chip& find_filter_chip(const std::string& name)
-{
-    const auto found = std::find_if(
-        filter_chips.begin(), filter_chips.end(), [&](const filter_chip& c) { return c.name == name; });
-    if (found == filter_chips.end())
-        throw invalid("show", "Must be stuck, away, or no-account.");
-    return *found;
-}
-
-// The inverse of parse_student_list_filter().
-std::string filter_query_string(const student_list_filter& filter)
-{
-    const auto& chosen = *std::ranges::find(filter_chips, filter.segment, &filter_chip::segment);
-    return "?show=" + std::string(chosen.name) + "&q=" + base::percent_encode(filter.search);
-}
 
 // "AK" of "Anna Karenina": its first letters, whatever their alphabet.
 std::string initials_of(const std::string& name)
@@ -114,28 +77,6 @@ nlohmann::json student_card_json(
     return out;
 }
 
-nlohmann::json filter_chips_json(
-    const page_translator& tr, const segment_counts& n, student_list_segment chosen)
-{
-    const auto shown = [&](int count) {
-        return count == 0                   ? std::string()
-               : count >= max_segment_count ? std::to_string(max_segment_count - 1) + "+"
-                                            : std::to_string(count);
-    };
-    auto out = nlohmann::json::array();
-    for (const auto& c : filter_chips) {
-        const auto count = c.segment == student_list_segment::stuck             ? n.stuck
-                           : c.segment == student_list_segment::away            ? n.away
-                           : c.segment == student_list_segment::without_account ? n.without_account
-                                                                                : 0;
-        if (count == 0 && c.segment != student_list_segment::all && c.segment != chosen)
-            continue;
-        out.push_back({{"path", filter_chip_url(c)}, {"name", tr.text(c.title)}, {"count", shown(count)},
-            {"chosen", c.segment == chosen}});
-    }
-    return out;
-}
-
 new_user parse_new_student(form& f)
 {
     new_user out;
@@ -152,7 +93,9 @@ new_user parse_new_student(form& f)
 
 struct student_list_params
 {
-    student_list_filter filter{};
+    contact_filter filter{};
+    std::optional<base::uuid> before{};  // the cursor: newest accounts come first
+    std::optional<std::int64_t> after{}; // the cursor of people without an account: a Stepik ID
     std::string new_stepik_id{}; // the Stepik ID of the person who is to get an account
     std::string error{};         // what was wrong with a form; empty: nothing
 };
@@ -171,11 +114,43 @@ struct student_list_data
     std::map<std::int64_t, std::string> titles; // of the courses that the reader sees
     std::map<std::int64_t, int> former_students;
     segment_counts counts;
+    site::audience audience;
+    std::vector<site::audience::part> choices;
     std::vector<student_list_item> people;
+    std::optional<int> count{}; // of the audience; nullopt: the list is none
+    int not_accepted = 0;       // of `count`: they were given something, and are no contacts yet
+    int without_account = 0;    // beside `count`
+    nlohmann::json actions;
 };
 
-student_list_data load_student_list(
-    db::transaction& tx, const visitor& who, const student_list_filter& filter)
+// Fills in the page of people and their numbers.
+void load_audience_page(db::transaction& tx, const student_scope& scope, const std::vector<std::int64_t>& courses,
+    const student_list_params& asked, student_list_data& out)
+{
+    student_list_filter page{{}, asked.filter.search, asked.before, students_per_page + 1};
+    const auto& filter = asked.filter.audience;
+    if (!filter.terms.empty() || filter.course_id) {
+        const auto members = site::load_audience_ids(tx, out.audience);
+        auto listed = keep_contacts(tx, scope, members);
+        out.count = static_cast<int>(members.size());
+        out.not_accepted = static_cast<int>(members.size() - listed.size());
+        if (asked.before)
+            listed.erase(std::ranges::lower_bound(listed, *asked.before), listed.end());
+        if (page.search.empty() && std::ssize(listed) > page.limit)
+            listed.erase(listed.begin(), listed.end() - page.limit);
+        page.among = std::move(listed);
+    }
+    else if (page.search.empty())
+        out.count = site::count_audience(tx, out.audience);
+    if (!page.search.empty())
+        out.count.reset();
+    if (filter.terms.size() == 1 && out.audience.parts.front().term.kind == "stopped_at")
+        out.without_account =
+            count_stopped_without_account(tx, out.audience.courses(), std::stoll(filter.terms.front().subject));
+    out.people = list_students(tx, scope, courses, page);
+}
+
+student_list_data load_student_list(db::transaction& tx, const visitor& who, const student_list_params& asked)
 {
     student_list_data out;
     std::vector<std::int64_t> courses;
@@ -185,30 +160,43 @@ student_list_data load_student_list(
     }
     out.former_students = count_former_students(tx, rights_of(who).viewable_courses());
     out.counts = count_student_segments(tx, courses);
-    out.people = list_students(tx, scope_of(staff_member_of(who)), courses, filter);
+    out.audience = site::require_audience(tx, who, asked.filter.audience, site::audience_use::list);
+    if (asked.filter.is_without_account) {
+        out.people = list_students_without_account(tx, out.audience.courses(), asked.after, students_per_page + 1);
+        return out;
+    }
+    out.choices = site::list_audience_choices(tx, who);
+    load_audience_page(tx, scope_of(staff_member_of(who)), courses, asked, out);
+    if (out.count)
+        out.actions = site::audience_actions(tx, who, asked.filter.audience, out.count);
     return out;
 }
 
 async::task<http::response> render_student_list(
     gateway& g, const visitor& who, const student_list_params& asked)
 {
-    auto filter = asked.filter;
-    filter.limit = students_per_page + 1;
-    auto body = [&](db::transaction& tx) { return load_student_list(tx, who, filter); };
-    const auto searcher = filter.search.empty() ? std::string() : base::to_string(who.user_id);
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(searcher);
+    const auto& filter = asked.filter;
+    auto body = [&](db::transaction& tx) { return load_student_list(tx, who, asked); };
+    const bool is_heavy = !filter.search.empty() || !filter.audience.terms.empty();
+    const auto alone = co_await g.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(who.user_id) : "");
     auto found = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
-    const bool are_strangers = filter.segment == student_list_segment::without_account;
-    const auto& chosen = *std::ranges::find(filter_chips, filter.segment, &filter_chip::segment);
-    nlohmann::json data;
+    const bool are_strangers = filter.is_without_account;
+    auto data = contact_filters_json(tr, filter, found.audience, found.counts, std::move(found.choices));
     data["error"] = asked.error;
-    data["words"] = filter.search;
-    data["chips"] = filter_chips_json(tr, found.counts, filter.segment);
+    data["audience_actions"] = found.actions;
+    if (const auto course_id = filter.audience.course_id; course_id && found.titles.size() > 1)
+        data["in_course"] = found.titles[*course_id];
+    if (found.count > 0)
+        data["total"] = tr.plural(say("{n} person"), say("{n} people"), *found.count);
+    if (found.count && found.not_accepted > 0)
+        data["not_accepted"] = tr.number(found.not_accepted);
+    if (found.without_account > 0)
+        data["without_account"] = tr.number(found.without_account);
     if (found.people.size() > static_cast<std::size_t>(students_per_page)) {
         found.people.pop_back();
         const auto& last = found.people.back();
-        data["more"]["path"] = std::string(section) + filter_query_string(filter) +
+        data["more"]["path"] = std::string(section) + contact_filter_query(filter) +
                                (are_strangers ? "&after=" + std::to_string(*last.stepik_user_id)
                                               : "&cursor=" + cursor_after(*last.user_id));
     }
@@ -216,16 +204,13 @@ async::task<http::response> render_student_list(
     for (const auto& p : found.people)
         data["people"].push_back(student_card_json(tr, p, found.titles));
     data["none"] = found.people.empty();
-    if (!found.people.empty() && rights_of(who, right::exports).is_staff())
-        data["table"]["path"] = std::string(section) + "/csv" + filter_query_string(filter);
+    data["can_export_strangers"] = are_strangers && !found.people.empty() && rights_of(who, right::exports).is_staff();
     data["left"] = nlohmann::json::array();
     for (const auto& [id, people] : found.former_students)
         data["left"].push_back({{"course_title", found.titles[id]}, {"path", unenrolled_page_path(id)},
             {"sentence", unenrolled_summary(tr, people)}});
     if (are_strangers && !found.people.empty() && g.urls.has_stepik_sign_in && !g.urls.site.empty())
         data["invitation"]["letter"] = stepik_invitation_text(g, tr);
-    if (rights_of(who).can_edit_any() && !are_strangers && filter.search.empty() && !found.people.empty())
-        data["write"] = "/admin/write?show=" + std::string(chosen.name);
     data["may_create"] = staff_member_of(who).may_create_people();
     data["is_creating"] = !asked.error.empty() || !asked.new_stepik_id.empty();
     data["newcomer"] = asked.new_stepik_id;
@@ -236,24 +221,19 @@ async::task<http::response> render_student_list(
 
 } // namespace
 
-student_list_filter parse_student_list_filter(query_reader& query)
-{
-    student_list_filter out;
-    out.search = validate_line(query.text("q").value_or(""), "q", 100);
-    out.segment = find_filter_chip(query.text("show").value_or("")).segment;
-    return out;
-}
-
 async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who)
 {
     query_reader query(request);
     student_list_params asked;
-    asked.filter = parse_student_list_filter(query);
-    asked.filter.before = query.cursor();
-    asked.filter.after = query.id("after");
+    asked.filter = parse_contact_filter(query);
+    const bool has_new_filter = add_submitted_filter(query, asked.filter.audience);
+    asked.before = query.cursor();
+    asked.after = query.id("after");
     if (const auto number = query.id("newcomer"))
         asked.new_stepik_id = std::to_string(*number);
     query.reject_unread_fields();
+    if (has_new_filter)
+        co_return http::response::redirect(std::string(section) + contact_filter_query(asked.filter));
     co_return co_await render_student_list(g, who, asked);
 }
 

@@ -1,15 +1,9 @@
-// /admin/students: find people, and create accounts for new ones.
+// /admin/students: lists any audience, and creates accounts for new people.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"
-#include "storage/people/student_list.hpp"
-
-#include "coursegate/site/request_reader.hpp"
 
 namespace coursegate::web_gateway {
-
-// Parses the list filter: `q` and `show`. Throws `request_error`.
-student_list_filter parse_student_list_filter(query_reader& query);
 
 // GET, POST /admin/students
 async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who);

@@ -2,7 +2,7 @@
 
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
-#include "handlers/people/student_list_page.hpp"
+#include "handlers/people/contact_filters.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/people/student_progress.hpp"
 
@@ -14,6 +14,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <map>
 
 namespace coursegate::web_gateway {
@@ -21,13 +22,15 @@ namespace {
 
 constexpr int students_per_chunk = 500;
 
-// One download in progress. `filter` holds the cursor.
+// One download in progress.
 struct students_download
 {
-    student_list_filter filter;
+    contact_filter filter;
     staff_member staff;
     reader seen_by;
-    std::map<std::int64_t, std::string> titles{}; // of the courses in the table
+    std::map<std::int64_t, std::string> titles{}; // of the courses whose progress is in the table
+    std::vector<base::uuid> remaining{};          // the audience is chosen once; the newest accounts are last
+    std::optional<std::int64_t> after{};          // the cursor of people without an account
 };
 
 std::vector<std::string> students_csv_header(const page_translator& tr)
@@ -67,9 +70,16 @@ async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_
     std::vector<std::int64_t> courses;
     for (const auto& [id, title] : download->titles)
         courses.push_back(id);
+    auto& remaining = download->remaining;
+    const auto first = remaining.end() - std::min<std::ptrdiff_t>(students_per_chunk, std::ssize(remaining));
+    const student_list_filter chunk{
+        std::vector<base::uuid>(first, remaining.end()), download->filter.search, {}, students_per_chunk};
+    remaining.erase(first, remaining.end());
+    const bool are_strangers = download->filter.is_without_account;
     std::vector<student_list_item> people;
     auto body = [&](db::transaction& tx) {
-        people = list_students(tx, scope_of(download->staff), courses, download->filter);
+        people = are_strangers ? list_students_without_account(tx, courses, download->after, students_per_chunk)
+                               : list_students(tx, scope_of(download->staff), courses, chunk);
         return load_students_progress(tx, people, courses);
     };
     const auto searcher = download->filter.search.empty() ? std::string() : download->staff.name;
@@ -80,27 +90,37 @@ async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_
     for (const auto& row : rows)
         out.rows +=
             csv.format_row(student_csv_row(*download, people.at(static_cast<std::size_t>(row.person)), row));
-    out.is_last = std::ssize(people) < students_per_chunk;
-    if (!people.empty()) {
-        download->filter.before = people.back().user_id;
-        download->filter.after = people.back().stepik_user_id;
-    }
+    out.is_last = are_strangers ? std::ssize(people) < students_per_chunk : remaining.empty();
+    if (!people.empty())
+        download->after = people.back().stepik_user_id;
     co_return out;
 }
 
 // The audit rows are committed before the first byte: one for each course, so that its author sees who has taken its
 // students. An error afterwards aborts the download.
 async::task<http::response> stream_students_csv(
-    gateway& g, const actor& by, std::shared_ptr<students_download> download)
+    gateway& g, const visitor& who, const actor& by, std::shared_ptr<students_download> download)
 {
-    download->filter.limit = students_per_chunk;
+    site::audience people;
+    auto choose = [&](db::transaction& tx) {
+        people = site::require_audience(tx, who, download->filter.audience, site::audience_use::download);
+        if (!download->filter.is_without_account)
+            download->remaining = site::load_audience_ids(tx, people);
+    };
+    {
+        const auto alone = co_await g.user_limits.acquire_heavy_slot(download->staff.name);
+        co_await g.db.snapshot(choose);
+    }
     auto note = [&](db::transaction& tx) {
-        const nlohmann::json table{{"table", "progress"}};
-        for (const auto& c : list_visible_courses(tx, download->staff.rights)) {
-            download->titles[c.id] = c.name();
-            audit_download(tx, by, "course.download", "course/" + std::to_string(c.id), table);
-        }
-        if (download->titles.empty())
+        nlohmann::json table{{"table", "progress"}};
+        if (!download->filter.audience.terms.empty())
+            table["audience"] = site::to_string(download->filter.audience.terms);
+        for (const auto& c : list_visible_courses(tx, rights_of(who, right::students)))
+            if (std::ranges::binary_search(people.courses(), c.id))
+                download->titles[c.id] = c.name();
+        for (const auto id : people.courses())
+            audit_download(tx, by, "course.download", "course/" + std::to_string(id), table);
+        if (people.courses().empty())
             audit_download(tx, by, "course.download", "students", table);
     };
     co_await g.db.transact(note);
@@ -115,20 +135,20 @@ async::task<http::response> download_students_csv(gateway& g, http::request& req
 {
     query_reader query(request);
     const auto download = std::make_shared<students_download>(
-        students_download{parse_student_list_filter(query), staff_member_of(who), reader_of(who)});
+        students_download{parse_contact_filter(query), staff_member_of(who), reader_of(who)});
     query.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_return co_await stream_students_csv(g, by, download);
+    co_return co_await stream_students_csv(g, who, by, download);
 }
 
 async::task<http::response> students_csv_route(gateway& g, api_call& c)
 {
     query_reader query(c.request);
     const auto download = std::make_shared<students_download>(
-        students_download{parse_student_list_filter(query), c.staff, reader_of(c.who)});
+        students_download{parse_contact_filter(query), c.staff, reader_of(c.who)});
     download->seen_by.language = response_language(c.request, query.language(), "en");
     query.reject_unread_fields();
-    co_return co_await stream_students_csv(g, c.by, download);
+    co_return co_await stream_students_csv(g, c.who, c.by, download);
 }
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// The list of students as a table for a spreadsheet: a row for each student and course, with the progress.
+// An audience as a table for a spreadsheet: a row for each contact and course, with the progress.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"

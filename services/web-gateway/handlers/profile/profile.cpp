@@ -56,6 +56,7 @@ struct profile_details
     bool email_can_sign_in = true;
     bool has_stepik = false;
     bool has_telegram = false;
+    std::vector<std::string> sellers{}; // whose offers the person has agreed to in an order
 };
 
 // What the page says about the form that was sent last.
@@ -102,6 +103,10 @@ nlohmann::json profile_json(
             {"is_on", !f.notifications.muted_topics.contains(topic.name)}});
     out["by_email"] = f.notifications.by_email;
     out["wants_offers"] = f.notifications.wants_offers;
+    std::string sellers;
+    for (const auto& name : f.sellers)
+        sellers += (sellers.empty() ? "" : ", ") + name;
+    out["sellers"] = sellers;
     out["by_telegram"] = f.notifications.by_telegram;
     out["quiet_from"] = f.notifications.quiet_from.value_or("");
     out["quiet_to"] = f.notifications.quiet_to.value_or("");
@@ -125,6 +130,7 @@ async::task<nlohmann::json> load_profile_page_data(gateway& g, const visitor& wh
         profile_details out;
         out.notifications =
             last.notifications ? *last.notifications : load_notification_settings(tx, who.user_id);
+        out.sellers = list_sellers_with_consent(tx, who.user_id);
         out.sessions = list_sessions(tx, who.user_id);
         if (auto u = find_user(tx, who.user_id)) {
             out.phone = std::move(u->phone);

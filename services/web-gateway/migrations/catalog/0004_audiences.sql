@@ -38,6 +38,17 @@ create function accounts.finishing_students(course bigint) returns table (stepik
         select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
         where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed) $$;
 
+-- The lesson that holds a student up: the first that is begun and not passed, or else the first that is not passed.
+create function accounts.blocking_lesson(course bigint, student bigint)
+returns table (lesson_id bigint, module_id bigint, lesson_title text, steps_passed integer, steps_total integer)
+language sql stable as $$
+    select s.lesson_id, s.module_id, coalesce(nullif(s.lesson_title, ''), s.lesson_id::text), coalesce(l.steps_passed, 0),
+        coalesce(l.steps_total, s.gradable_steps)
+    from learning.v_structure s left join learning.v_lesson_state l
+        on l.course_id = course and l.stepik_user_id = student and l.lesson_id = s.lesson_id
+    where s.course_id = course and not s.vanished and s.gradable_steps > 0 and l.passed is not true
+    order by coalesce(l.steps_passed, 0) = 0, s.module_position, s.lesson_position limit 1 $$;
+
 create view accounts.v_own_audiences as
     select kind, null::uuid as item_id, null::bigint as number, course_id, array[course_id] as guarded_by, '' as title,
         0::bigint as position
@@ -66,7 +77,11 @@ begin
     end if;
     case of_kind
     when 'contacts' then
-        return query select id, null::bigint from accounts.students_in_scope(everybody, in_courses, creator);
+        -- With several courses, a message needs to know whose contact each person is.
+        return query select u.id, c.course_id from accounts.students_in_scope(everybody, in_courses, creator) u
+            left join (select user_id, course_id from accounts.v_user_enrolments
+                union all select user_id, course_id from accounts.v_contacts) c
+                on c.user_id = u.id and c.course_id = any (in_courses) and cardinality(in_courses) > 1;
     when 'students' then
         return query select user_id, course_id from accounts.v_course_students
             where course_id = any (in_courses) and not is_teacher and greatest(coalesce(until, 'infinity'), now()) <> now();

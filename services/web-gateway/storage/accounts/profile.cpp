@@ -39,8 +39,9 @@ constexpr db::statement update_language{"accounts.change_own_language",
 
 constexpr db::statement select_notifications{"accounts.select_notifications", R"(
     select notice_telegram, notice_email, muted_topics, to_char(quiet_from, 'HH24:MI') as quiet_from,
-      to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null or exists (select from accounts.v_offer_consents o
-        where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity')) as wants_offers
+      to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null as wants_offers,
+      array(select distinct seller from accounts.v_offer_consents o
+        where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity') order by 1) as sellers
     from accounts.users where id = $1)"};
 
 constexpr db::statement update_offers{"accounts.decide_on_offers",
@@ -242,13 +243,21 @@ std::optional<user_profile> load_profile(db::transaction& tx, const base::uuid& 
     return out;
 }
 
+std::vector<std::string> list_sellers_with_consent(db::transaction& tx, const base::uuid& user_id)
+{
+    for (const auto& r : tx.exec(select_notifications, user_id))
+        if (!db::get<bool>(r, "wants_offers"))
+            return db::get<std::vector<std::string>>(r, "sellers");
+    return {};
+}
+
 notification_settings load_notification_settings(db::transaction& tx, const base::uuid& user_id)
 {
     notification_settings out;
     for (const auto& r : tx.exec(select_notifications, user_id)) {
         out.by_telegram = db::get<bool>(r, "notice_telegram");
         out.by_email = db::get<bool>(r, "notice_email");
-        out.wants_offers = db::get<bool>(r, "wants_offers");
+        out.wants_offers = db::get<bool>(r, "wants_offers") || !db::get<std::vector<std::string>>(r, "sellers").empty();
         for (const auto& topic : db::get<std::vector<std::string>>(r, "muted_topics"))
             out.muted_topics.insert(topic);
         out.quiet_from = db::get_optional<std::string>(r, "quiet_from");

@@ -40,6 +40,8 @@ void lock_user_row(db::transaction& tx, const base::uuid& user_id);
 // Nothing for a deleted account.
 std::optional<user_profile> load_profile(db::transaction& tx, const base::uuid& user_id);
 notification_settings load_notification_settings(db::transaction& tx, const base::uuid& user_id);
+// The sellers whose offers the person has agreed to in an order. Empty if the profile's consent covers all authors.
+std::vector<std::string> list_sellers_with_consent(db::transaction& tx, const base::uuid& user_id);
 
 // Writes no audit row if nothing changes.
 void save_profile(

@@ -10,29 +10,17 @@ BOOST_DESCRIBE_STRUCT(access_expiry, (), (day, at, course_id, course_title, kind
 
 namespace {
 
-// An end at midnight belongs to the day before, as in texts::within_last_day(). A canary's entitlements are trials
-// of a few minutes.
+// An end at midnight belongs to the day before, as in texts::within_last_day().
 constexpr db::statement select_expiries{"accounts.select_expiries", R"(
     with courses as (select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, access_until
       from catalog.courses where $1::boolean or course_id = any ($2::bigint[])),
-    of_videos as (
-      select 'student' as kind, '' as cause, user_id, course_id, null::bigint as lesson_id, access_until as until
-      from accounts.student_ends
-      union all select 'entitlement', coalesce(cause, ''), user_id, course_id, lesson_id, until
-      from access.v_entitlements where source is distinct from 'canary'),
     ends as (
       select 'course' as kind, '' as cause, g.user_id, c.course_id, c.access_until as until from courses c
       left join lateral (select distinct user_id from access.v_grants
         where course_id = c.course_id and state = 'confirmed') g on true
       where c.access_until > $4 and ($8::timestamptz is null or c.access_until <= $8)
-      union all select e.kind, e.cause, e.user_id, e.course_id, e.until from of_videos e join courses c using (course_id)
-      where e.until > $4 and coalesce(e.until <= c.access_until, true) and not exists (
-        select from access.v_entitlements n where n.user_id = e.user_id and n.course_id = e.course_id
-          and (n.lesson_id is null or n.lesson_id = e.lesson_id) and n.since <= e.until and coalesce(n.until > e.until, true))
-      union all select 'entitlement', 'bought', b.user_id, b.course_id, b.until
-      from accounts.v_bought_goods b join courses using (course_id)
-      where b.until > $4 and not exists (select from accounts.v_bought_goods n where n.user_id = b.user_id
-        and n.item_id = b.item_id and n.since <= b.until and coalesce(n.until > b.until, true))),
+      union all select kind, cause, user_id, course_id, until from accounts.personal_access_ends join courses using (course_id)
+      where until > $4),
     days as (
       select to_char((until - interval '1 second') at time zone $5, 'YYYY-MM-DD') as day, min(until) as at, course_id, kind,
         cause, count(distinct user_id)::int as people, array_agg(user_id) filter (where kind <> 'course') as user_ids

@@ -11,7 +11,15 @@ constexpr db::statement select_offline_daemons{"accounts.absent_daemons", R"(
     where (service <> 'telegram-bot' or exists (select from telegram.v_bots))
     except select application_name from pg_stat_activity where datname = current_database() order by 1)"};
 
+constexpr db::statement select_missing_mail_server{
+    "telegram.missing_mail_server", "select from telegram.v_mail_setup where not has_server"};
+
 } // namespace
+
+bool is_mail_server_missing(db::transaction& tx)
+{
+    return !tx.exec(select_missing_mail_server).empty();
+}
 
 std::vector<std::string> list_offline_daemons(db::transaction& tx)
 {

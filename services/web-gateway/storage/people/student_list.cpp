@@ -25,31 +25,26 @@ constexpr db::statement select_people{"accounts.list_people", R"(
       where ($4::text is null or accounts.search_matches(u.search_key, $4)
           or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
         and ($6::uuid is null or u.id < $6)
-        and (not $7::boolean or exists (select from accounts.people_in_need p
-          where p.need = 'stuck' and p.course_id = any ($2) and p.stepik_user_id = u.stepik_user_id))
-        and (not $8::boolean or exists (select from accounts.people_in_need p
-            where p.need = 'away' and p.course_id = any ($2) and p.stepik_user_id = u.stepik_user_id)
-          and not exists (select from learning.v_enrolments e where e.course_id = any ($2)
-            and e.stepik_user_id = u.stepik_user_id and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
-            and e.left_at is null and not e.is_teacher and e.last_viewed >= now() - interval '14 days'))
-      order by u.id desc limit $9) u
+        and ($7::uuid[] is null or u.id = any ($7))
+      order by u.id desc limit $8) u
     left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed,
-        coalesce(e.last_viewed > now() - interval '14 days', false)
-        and e.since < now() - interval '7 days'
-        and exists (select from learning.v_lesson_state l where l.course_id = e.course_id
-          and l.stepik_user_id = e.stepik_user_id and not l.passed and l.steps_passed > 0)
-        and not exists (select from learning.v_lesson_state l where l.course_id = e.course_id
-          and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days') as is_stuck
+        exists (select from accounts.people_in_need n where n.need = 'stuck' and n.course_id = e.course_id
+          and n.stepik_user_id = e.stepik_user_id offset 0) as is_stuck
       from accounts.v_course_students e where e.course_id = any ($2) and e.user_id = u.id and not e.is_teacher
       order by is_stuck desc, e.last_viewed desc nulls last, e.is_enrolled desc, e.course_id limit 1) c on true
     left join accounts.v_user_enrolments n on n.user_id = u.id and n.course_id = c.course_id
     cross join accounts.course_progress(c.course_id, u.id, n.stepik_user_id) p
-    left join lateral (select s.lesson_title, l.steps_passed, l.steps_total from learning.v_lesson_state l
-      join learning.v_structure s on s.course_id = l.course_id and s.lesson_id = l.lesson_id
-      where l.course_id = c.course_id and l.stepik_user_id = c.stepik_user_id and not l.passed and l.steps_passed > 0
-      order by s.module_position, s.lesson_position limit 1) s on c.is_stuck
+    left join lateral (select * from accounts.blocking_lesson(c.course_id, c.stepik_user_id) where c.is_stuck) s on true
     order by u.id desc)",
     false}; // planned per call: most conditions are unused
+
+constexpr db::statement select_kept_contacts{"accounts.keep_contacts",
+    "select id from accounts.students_in_scope($1, $2, $3) where id in (select unnest($4::uuid[])) order by id", false};
+
+constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
+    select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
+      select from accounts.v_user_enrolments e where e.course_id = $1 and e.stepik_user_id = s.stepik_user_id))",
+    false};
 
 constexpr db::statement select_without_account{"learning.people_without_account", R"(
     select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
@@ -81,12 +76,7 @@ constexpr db::statement select_stuck{"accounts.stuck_students", R"(
       l.lesson_id, l.module_id, l.lesson_title, l.steps_passed, l.steps_total
     from (select * from stuck order by last_viewed desc, stepik_user_id limit $1) s
     join accounts.users u on u.stepik_user_id = s.stepik_user_id and u.deleted_at is null
-    cross join lateral (select t.lesson_id, t.module_id, coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) as lesson_title,
-        l.steps_passed, l.steps_total
-      from learning.v_lesson_state l
-      join learning.v_structure t on t.course_id = l.course_id and t.lesson_id = l.lesson_id
-      where l.course_id = s.course_id and l.stepik_user_id = s.stepik_user_id and not l.passed and l.steps_passed > 0
-      order by t.module_position, t.lesson_position limit 1) l
+    cross join accounts.blocking_lesson(s.course_id, s.stepik_user_id) l
     order by s.last_viewed desc, u.id)"};
 
 constexpr db::statement lock_segments{"accounts.lock_segments",
@@ -102,18 +92,20 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
     found as materialized (
       select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
-          when e.last_viewed > now() - interval '14 days' and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days'
-            and not exists (select from learning.v_lesson_state l where l.course_id = $1
-              and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days' offset 0)
-            and exists (select from learning.v_lesson_state l where l.course_id = $1
-              and l.stepik_user_id = e.stepik_user_id and not l.passed and l.steps_passed > 0 offset 0) then 'stuck'
-          when e.last_viewed < now() - interval '14 days' and (select count(*) from lessons) > (
+          when least(c.access_until, own.access_until) <= now() or e.last_viewed is null then null
+          when e.last_viewed > now() - interval '14 days' and (coalesce(e.date_joined, e.first_seen_at) >= now() - interval '7 days'
+            or exists (select from learning.v_lesson_state l where l.course_id = $1
+              and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days' offset 0)) then null
+          when (select count(*) from lessons) > (
             select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
-            where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and l.passed) then 'away'
+            where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and l.passed)
+            then case when e.last_viewed > now() - interval '14 days' then 'stuck' else 'away' end
         end as need
       from batch e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+      left join catalog.courses c on c.course_id = $1
+      left join accounts.student_ends own on own.user_id = u.id and own.course_id = $1
       where e.left_at is null and not e.is_teacher),
     gone as (
       delete from accounts.people_in_need where course_id = $1 and stepik_user_id > $2
@@ -140,11 +132,13 @@ std::optional<progress_summary> read_progress_summary(const pqxx::row& r)
     return out;
 }
 
-std::vector<student_list_item> list_without_account(
-    db::transaction& tx, const std::vector<std::int64_t>& courses, const student_list_filter& filter)
+} // namespace
+
+std::vector<student_list_item> list_students_without_account(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit)
 {
     std::vector<student_list_item> out;
-    for (const auto& r : tx.exec(select_without_account, courses, filter.after, filter.limit)) {
+    for (const auto& r : tx.exec(select_without_account, courses, after, limit)) {
         student_list_item p;
         p.stepik_user_id = db::get<std::int64_t>(r, "stepik_user_id");
         p.progress = read_progress_summary(r);
@@ -153,13 +147,23 @@ std::vector<student_list_item> list_without_account(
     return out;
 }
 
-} // namespace
+std::vector<base::uuid> keep_contacts(
+    db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people)
+{
+    return db::column<base::uuid>(tx.exec(select_kept_contacts, scope.everybody, scope.courses, scope.creator, people), "id");
+}
+
+int count_stopped_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id)
+{
+    int out = 0;
+    for (const auto course_id : courses)
+        out += db::get<int>(tx.exec(count_stopped_strangers, course_id, lesson_id)[0], "n");
+    return out;
+}
 
 std::vector<student_list_item> list_students(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const student_list_filter& filter)
 {
-    if (filter.segment == student_list_segment::without_account)
-        return list_without_account(tx, courses, filter);
     std::optional<std::string> pattern;
     if (!filter.search.empty()) {
         set_search_timeout(tx);
@@ -168,8 +172,7 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
     std::vector<student_list_item> out;
     for (const auto& r : tx.exec(select_people, scope.everybody, courses, scope.creator, pattern,
              input::parse_stepik_id(filter.search, input::stepik_entity::user).value, filter.before,
-             filter.segment == student_list_segment::stuck, filter.segment == student_list_segment::away,
-             filter.limit))
+             filter.among, filter.limit))
     {
         auto p = db::read<student_list_item>(r);
         p.user_id = db::get<base::uuid>(r, "id");

@@ -14,14 +14,6 @@
 
 namespace coursegate::web_gateway {
 
-enum class student_list_segment
-{
-    all,
-    stuck,           // comes to Stepik, has begun a lesson, and has passed none for a week
-    away,            // not seen in any course on Stepik for two weeks, with a course unfinished
-    without_account, // on Stepik's list of a course, with no account here
-};
-
 // A student's progress in the most relevant course: the course where they are stuck, else the course where
 // they were last seen.
 struct progress_summary
@@ -46,17 +38,26 @@ struct student_list_item
 
 struct student_list_filter
 {
-    student_list_segment segment = student_list_segment::all;
-    std::string search;                  // as in student_filter; ignored for without_account
-    std::optional<base::uuid> before{};  // newest accounts first
-    std::optional<std::int64_t> after{}; // the cursor for without_account: a Stepik ID
+    std::optional<std::vector<base::uuid>> among{}; // nullopt: all contacts
+    std::string search{};                           // as in student_filter
+    std::optional<base::uuid> before{};             // newest accounts first
     int limit = 50;
 };
 
-// `courses`: the courses that the reader sees; needed even if `scope` is everybody.
+// `courses`: those whose progress the reader sees; needed even if `scope` is everybody.
 std::vector<student_list_item> list_students(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const student_list_filter& filter);
+// Those of `people` who are in the scope, sorted.
+std::vector<base::uuid> keep_contacts(
+    db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people);
+// The people on Stepik's lists of these courses who have no account here, after the Stepik ID `after`.
+std::vector<student_list_item> list_students_without_account(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit);
+// How many of those who have stopped at this lesson have no account, and so are in no audience.
+int count_stopped_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id);
 
+// A student is stuck who came to Stepik within two weeks and has passed no lesson for a week, and away who did not come.
+// Neither has finished the course.
 // Scans all students of a course and stores who is stuck, is away or has no account. Lists, counts and the
 // first page read that result, so no page has to scan everybody. An advisory lock lets one instance do it;
 // the others skip it.
