@@ -63,10 +63,37 @@ async function messageStuckStudents(page, checkPage) {
   // Petro's mail program unsubscribes.
   const refused = await fetch(petro.head.match(/List-Unsubscribe: <(.*)>/)[1], { method: 'POST', body: new URLSearchParams('List-Unsubscribe=One-Click') });
   assert.equal(refused.status, 200);
-  await page.goto(`${site}/admin/students?show=stuck`);
-  await page.getByRole('link', { name: 'Message these students' }).click();
+  await page.goto(`${site}/admin/students?audience=stuck`);
+  await page.getByRole('link', { name: 'Message (4)' }).click();
   await page.getByText("4 students: 1 via Telegram, 1 by email, 2 unreachable").waitFor();
   await page.getByText('2 of them have already received a message about this.').waitFor();
+}
+
+// All four have not passed the lesson, and neither have the two who are inactive.
+async function scheduleAndCancel(page, checkPage) {
+  await page.goto(`${site}/admin/students?audience=unpassed:${lesson}`);
+  await page.getByText('Add a filter').click();
+  await page.getByLabel('Person').selectOption({ label: 'is not in the group' });
+  await page.getByLabel('Group', { exact: true }).selectOption({ label: 'Stuck for a week' });
+  await checkPage('filter');
+  await page.getByRole('button', { name: 'Apply' }).click();
+  await page.getByText('Except: Stuck for a week').waitFor();
+  assert.deepEqual(await Promise.all(['Tom', 'Olga'].map((name) => page.getByRole('link', { name, exact: true }).count())), [1, 0]);
+  await checkPage('filtered');
+  await page.getByRole('link', { name: /^Message \(/ }).click();
+  await page.getByLabel('Subject').fill('Tomorrow');
+  await page.getByLabel('Message text').fill('See you tomorrow.');
+  await page.getByRole('button', { name: 'Preview' }).click();
+  await page.getByText('Send later').click();
+  await page.getByLabel('Date and time').fill(new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 16));
+  await page.getByRole('button', { name: /^Send to/ }).click();
+  await page.getByRole('alert').getByText('clear the time').waitFor();
+  await checkPage('schedule');
+  await page.getByRole('button', { name: 'Schedule' }).click();
+  await page.getByRole('status').getByText('Scheduled for').waitFor();
+  await checkPage('scheduled');
+  await page.getByRole('button', { name: 'Cancel sending' }).click();
+  await page.getByText('Cancelled before sending.').waitFor();
 }
 
 async function offerToRita(page, checkPage) {
@@ -126,6 +153,6 @@ await onEachScreen(site, async (page, screen) => {
     await page.screenshot({ path: `${images}/write-${screen}-${name}.png`, fullPage: true, scale: 'css' });
   };
   await signIn(page, site, '/admin', author);
-  for (const step of screen === 'desk' ? [messageStuckStudents] : [offerToRita, enableAutomation]) await step(page, checkPage);
+  for (const step of screen === 'desk' ? [messageStuckStudents] : [offerToRita, enableAutomation, scheduleAndCancel]) await step(page, checkPage);
 }, [/400 \(Bad Request\)/, /422/]); // and a code alone opens no account with a role
 server.close();

@@ -1,4 +1,6 @@
 """Broadcast recipients and API checks for tests/e2e/test_staff.py."""
+import datetime
+
 from support.phone import OFFSET, Phone, link_account
 from support.world import COURSE, Failed, eventually
 
@@ -55,11 +57,11 @@ def expect(what, got, wanted):
 
 
 def check_api(world, ids):
-    """After the browser's three broadcasts, with the mail server gone."""
+    """After the browser's four broadcasts, with the mail server gone."""
     expect(
         "the history",
-        [b["audience"] for b in world.gateway("GET", "/v1/broadcasts")["broadcasts"]],
-        ["away", "one", "stuck"],
+        [b["audience"].partition(":")[0] for b in world.gateway("GET", "/v1/broadcasts")["broadcasts"]],
+        ["unpassed", "away", "one", "stuck"],
     )
     payload = {"course_id": COURSE, "audience": "stuck"}
     expect(
@@ -71,6 +73,7 @@ def check_api(world, ids):
         ({"audience": "one"}, "audience"),
         ({"audience": "everybody"}, "text"),
         ({"user_id": ids["tom"]}, "audience"),
+        ({"send_at": "2020-01-01T00:00:00Z"}, "send_at"),
     ):
         expect(
             f"the fault of {wrong}",
@@ -85,6 +88,11 @@ def check_api(world, ids):
     world.gateway("POST", f"{path}/stop")
     eventually(30, "the broadcast is stopped", lambda: world.gateway("GET", path)["state"] == "stopped")
     expect("its readers", world.gateway("GET", path)["readers"], [{"user_id": ids["tom"], "outcome": "withdrawn"}])
+
+    tomorrow = (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=1)).isoformat()
+    later = world.gateway("POST", "/v1/broadcasts", {"audience": "contacts,-away", "text": "Hi", "send_at": tomorrow})
+    expect("a scheduled broadcast", (later["state"], later["recipients"]), ("scheduled", 0))
+    expect("its cancellation", world.gateway("POST", f"/v1/broadcasts/{later['broadcast_id']}/stop")["state"], "stopped")
 
     rules = f"/v1/automatic-letters/{COURSE}"
     world.gateway("PUT", rules, {"occasion": "finishing", "is_on": False, "text": "Nearly!"})

@@ -11,7 +11,8 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(broadcast, (),
     (course_title, student, subject, is_offer, is_automatic, written_by, author, bot, chat_id, message_id,
-        recipients, queued, sent, by_mail, gone, declined, limited, failed, withdrawn, created_at, send_at, has_lost_rights))
+        recipients, queued, sent, by_mail, gone, declined, limited, failed, withdrawn, created_at, send_at,
+        has_lost_rights))
 
 namespace {
 
@@ -168,7 +169,8 @@ void save_broadcast_draft(db::transaction& tx, const broadcast& b)
     tx.exec(delete_drafts, b.written_by);
     tx.exec(insert_draft, b.id, b.bot, b.courses, to_string(b.to), b.student, b.subject, b.text, b.is_offer,
         b.is_automatic, b.written_by, b.chat_id,
-        b.filter ? std::optional(site::audience_to_json(*b.filter).dump()) : std::nullopt, rights_required_by(b), b.send_at);
+        b.filter ? std::optional(site::audience_to_json(*b.filter).dump()) : std::nullopt,
+        rights_required_by(b), b.send_at);
 }
 
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id)
@@ -177,8 +179,8 @@ std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& i
     return rows.empty() ? std::nullopt : std::optional(broadcast_from_row(rows[0]));
 }
 
-std::vector<broadcast> list_recent_broadcasts(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit, int skipped)
+std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
+    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit, int skipped)
 {
     std::vector<broadcast> out;
     for (const auto& r : tx.exec(select_last, courses, limit, skipped, reader))

@@ -23,7 +23,8 @@ struct broadcast
     std::vector<std::int64_t> courses; // at least one
     std::string course_title;          // of all of them
     audience to{};
-    std::optional<site::audience> filter{}; // `to`, as the writer's rights allowed it; nullopt: `to` in `courses`
+    std::optional<site::audience>
+        filter{}; // `to`, as the writer's rights allowed it; nullopt: `to` in `courses`
     std::optional<base::uuid> student{}; // the recipient of audience::kind::one
     std::string subject;                 // like `text`, as in domain/message_templates.hpp
     std::string text;
@@ -64,7 +65,8 @@ std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& i
 // Scheduled ones first, then newest first; drafts are left out. `courses`: only broadcasts that concern no other course,
 // and for whose audience `reader` has the rights.
 std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
-    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit, int skipped = 0);
+    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit,
+    int skipped = 0);
 // Whether the person has the rights that the broadcast's audience needs.
 bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, const base::uuid& id);
 

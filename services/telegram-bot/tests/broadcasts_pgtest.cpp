@@ -305,7 +305,8 @@ TEST_CASE("a guest is a student, but is reached in Telegram only after accepting
     const auto routes = [&] {
         return w.query_value(R"(
     select string_agg(concat_ws(' ', chat_id, coalesce(nullif(bot, ''), 'email'), case when is_stranger then 'limited' end), ', ' order by chat_id)
-    from telegram.delivery_routes('{5}', 'everybody', 0, null, null, false, '{main}', true))");
+    from telegram.delivery_routes(array(select id from accounts.users where telegram_id < 1002), '{5, 5}', '{5}', null, false,
+      '{main}', true))");
     };
     CHECK(routes() == "1000 main, 1001 email limited");
     // Before the owner's proof, the author could have watched.

@@ -227,7 +227,7 @@ TEST_CASE("the table of students follows the list's filter, whatever its length"
     select case when n <= 1000 then 5 else 6 end, 1000 + n from generate_series(1, 1100) n;
     insert into accounts.people_in_need (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
     CHECK(std::ranges::count(clara.get("/admin/students/csv").text, '\n') == 1002);
-    CHECK(clara.get("/admin/students?show=stuck").contains("href=\"/admin/students/csv?show=stuck&amp;q=\""));
+    CHECK(clara.get("/admin/students?show=stuck").contains("href=\"/admin/students/csv?audience=stuck\""));
     const auto stuck = clara.get("/admin/students/csv?show=stuck");
     CHECK(stuck.text.starts_with("\xef\xbb\xbfName,Email,"));
     CHECK(std::ranges::count(stuck.text, '\n') == 2);

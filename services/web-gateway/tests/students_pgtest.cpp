@@ -58,8 +58,8 @@ TEST_CASE("a student is found by email, name, Stepik ID and Telegram name, page 
         CHECK(page.contains(c.anna_page_path()));
         CHECK_FALSE(page.contains("clara@example.net"));
     }
-    CHECK(c.emil.get("/admin/students?q=nobody").contains("No students found."));
-    CHECK(c.emil.get("/admin/students?q=90").contains("No students found.")); // a whole ID, not a part of it
+    CHECK(c.emil.get("/admin/students?q=nobody").contains("No contacts found."));
+    CHECK(c.emil.get("/admin/students?q=90").contains("No contacts found.")); // a whole ID, not a part of it
     CHECK(c.emil.get("/admin/students?q=%25").contains(c.anna_page_path()));
     c.g.sql("insert into accounts.users (id, email) select gen_random_uuid(), 'n' || n || '@example.com'"
             " from generate_series(1, 60) n");
@@ -94,15 +94,36 @@ TEST_CASE("the student list shows progress and who needs attention")
     CHECK(list().contains("Stuck <b>1</b>"));
     CHECK(list("?show=stuck").contains("Stuck on “Tasks”: 1 of 2 solved"));
     CHECK(list("?show=stuck").contains(c.anna_page_path()));
-    CHECK(list("?show=away").contains("No students found."));
+    CHECK(list("?show=away").contains("No contacts found."));
+
+    // Wrong answers alone leave no progress at all.
+    c.g.sql("create table fixture.kept as table fixture.v_lesson_state; delete from fixture.v_lesson_state");
+    CHECK(list("?audience=stuck").contains(c.anna_page_path()));
+    CHECK(list("?audience=stuck").contains(": 0 of "));
+    c.g.sql("insert into fixture.v_lesson_state table fixture.kept");
+
+    // Filters combine, and the buttons take the same audience.
+    const auto added = list("?audience=stuck&course=&match=is_not&filter=passed:501");
+    CHECK(added.location == "/admin/students?audience=stuck,-passed:501");
+    CHECK(list("?audience=stuck,-passed:501").contains("No contacts found."));
+    const auto both = c.clara.get("/admin/students?audience=stuck,passed:501");
+    CHECK((both.contains(c.anna_page_path()) && both.contains("Stuck for a week") &&
+           both.contains("Message (1)")));
+    CHECK(both.contains("href=\"/admin/write?audience=stuck,passed:501\""));
+    CHECK(list("?audience=passed:999").status == 404);
+    for (const auto* kind : {"students", "active", "quiet:1", "unpassed:504", "stopped_at:504", "finishing"})
+    {
+        INFO(kind);
+        CHECK(list("?audience=" + std::string(kind)).contains(c.anna_page_path()));
+    }
 
     // Then she stays away, and later has passed everything.
     c.g.sql("update fixture.v_enrolments set last_viewed = now() - interval '15 days'");
-    CHECK(list("?show=stuck").contains("No students found."));
+    CHECK(list("?show=stuck").contains("No contacts found."));
     CHECK(list("?show=away").contains(c.anna_page_path()));
     CHECK(list("?show=away").contains("2 weeks ago"));
     c.g.sql("update fixture.v_lesson_state set passed = true");
-    CHECK(list("?show=away").contains("No students found."));
+    CHECK(list("?show=away").contains("No contacts found."));
 
     // Boris is on Stepik's list of another author's course only, Dmitry of this one.
     c.g.add_course(6);

@@ -201,8 +201,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         if (entered.wants_offers)
             record_marketing_consent(tx, params.order_id,
                 ctx.pages.text(who.language,
-                    texts::say(
-                        "I agree to receive offers and discounts by email from this seller")));
+                    texts::say("I agree to receive offers and discounts by email from this seller")));
     };
     entered.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(place));
     co_await end_promo_attempt(ctx, who, entered.code, placed.refusal);

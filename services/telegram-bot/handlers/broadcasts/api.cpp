@@ -24,7 +24,8 @@ nlohmann::json broadcast_json(const broadcast& b)
     return {{"broadcast_id", base::to_string(b.id)}, {"course_ids", b.courses}, {"audience", to_string(b.to)},
         {"subject", b.subject}, {"text", b.text}, {"is_offer", b.is_offer}, {"is_automatic", b.is_automatic},
         {"state", b.state}, {"recipients", b.recipients}, {"outcomes", outcomes},
-        {"send_at", site::json_of(b.send_at)}, {"has_lost_rights", b.has_lost_rights}, {"created_at", base::to_iso8601(b.created_at)}};
+        {"send_at", site::json_of(b.send_at)}, {"has_lost_rights", b.has_lost_rights},
+        {"created_at", base::to_iso8601(b.created_at)}};
 }
 
 // A text that is left out is the default, and so is the subject that is left out with it.

@@ -39,8 +39,9 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
     const auto found = preview_broadcast(tx, b, available_transports(ctx));
     out["audience"] = audience_title(v, b.to);
     out["is_on"] = a.is_on;
-    out["reach"] =
-        found.reach.reachable() + found.reach.limited > 0 ? format_recipient_counts(v, b.to, found.reach) : "";
+    out["reach"] = found.reach.reachable() + found.reach.limited > 0
+                       ? format_recipient_counts(v, b.to, found.reach)
+                       : "";
     out["would_go"] = v.plural(texts::say("If enabled, this would be sent to {n} student now."),
         texts::say("If enabled, this would be sent to {n} students now."), found.reach.reachable());
     out["reply_to"] = found.example.reply_to;

@@ -82,7 +82,8 @@ targeted_draft resolve_broadcast_target(
     }
     else if (!b.courses.empty()) {
         b.filter = site::require_audience(tx, who,
-            {site::parse_audience_terms(to_string(b.to), "audience"), target.course_id}, site::audience_use::message);
+            {site::parse_audience_terms(to_string(b.to), "audience"), target.course_id},
+            site::audience_use::message);
         std::erase_if(b.courses, [&](auto c) { return !std::ranges::binary_search(b.filter->courses(), c); });
     }
     for (const auto course_id : b.courses)

@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds lease_duration{5000};
 constexpr std::chrono::milliseconds idle_interval{1000}; // while a broadcast is in progress
-constexpr std::chrono::seconds poll_interval{5}; // finds broadcasts that are due, or began elsewhere
+constexpr std::chrono::seconds poll_interval{5};         // finds broadcasts that are due, or began elsewhere
 constexpr auto cleanup_interval = 1h;
 constexpr std::chrono::seconds sleep_interval{5};
 

@@ -119,9 +119,13 @@ async::task<response> save_and_preview_draft(bot_context& ctx, const update_cont
     message ask;
     ask.html = v.text(say("This is a preview of your message.")) + "\n" +
                escape_truncated(found.example.course_title, 120) + ". " +
-               escape_html(audience_title(v, b.to, lesson)) + ".\n" + format_recipient_counts(v, b.to, found.reach);
+               escape_html(audience_title(v, b.to, lesson)) + ".\n" +
+               format_recipient_counts(v, b.to, found.reach);
     if (!ctx.has_mail && found.reach.unreachable > 0)
-        ask.html += "\n" + v.text(say("No mail server is set up, so only people who use the Telegram bot get messages. Ask your site operator to set one up."));
+        ask.html +=
+            "\n" +
+            v.text(say(
+                "No mail server is set up, so only people who use the Telegram bot get messages. Ask your site operator to set one up."));
     if (found.reach.by_email > 0 && !found.example.reply_to.empty())
         ask.html += "\n" + v.text(say("Email replies go to {reply_to}."),
                                {{"reply_to", escape_html(found.example.reply_to)}});
@@ -222,7 +226,8 @@ async::task<response> show_recent_broadcasts(bot_context& ctx, const update_cont
 {
     const auto rights = staff_permissions(t);
     auto read = [&](db::transaction& tx) {
-        return list_recent_broadcasts(tx, rights.viewable_courses(), t.account->user_id, recent_broadcast_count);
+        return list_recent_broadcasts(
+            tx, rights.viewable_courses(), t.account->user_id, recent_broadcast_count);
     };
     const auto all = co_await ctx.db.read_once(read);
     const auto& v = t.tr;
@@ -232,8 +237,9 @@ async::task<response> show_recent_broadcasts(bot_context& ctx, const update_cont
         m.html += "\n" + v.text(say("No messages have been sent to students yet."));
     for (const auto& b : all) {
         m.html +=
-            "\n\n" + v.format_time(b.send_at.value_or(b.created_at)) + ", " + escape_truncated(b.author, 80) + "\n" +
-            escape_truncated(b.course_title, 80) + ", " + escape_truncated(audience_title(v, b), 120) + ": " +
+            "\n\n" + v.format_time(b.send_at.value_or(b.created_at)) + ", " + escape_truncated(b.author, 80) +
+            "\n" + escape_truncated(b.course_title, 80) + ", " + escape_truncated(audience_title(v, b), 120) +
+            ": " +
             v.text(say("{sent} of {all}"), {{"sent", v.number(b.sent)}, {"all", v.number(b.recipients)}}) +
             "\n<i>" + escape_truncated(b.text, 100) + "</i>";
         if (b.is_in_progress())

@@ -24,7 +24,8 @@ struct compose_form
 
     site::time_input time() const { return {send_at, time_zone, repeat}; }
 };
-BOOST_DESCRIBE_STRUCT(compose_form, (), (audience, course, student, subject, text, is_offer, send_at, time_zone, repeat))
+BOOST_DESCRIBE_STRUCT(
+    compose_form, (), (audience, course, student, subject, text, is_offer, send_at, time_zone, repeat))
 
 namespace {
 
@@ -64,8 +65,8 @@ nlohmann::json audience_chips(
         return out; // the author comes from a list, which has chosen
     for (const auto& a : all)
         out.push_back({{"chip", audience_title(v, a)}, {"chosen", a == chosen},
-            {"path",
-                "/admin/write?audience=" + to_string(a) + "&course=" + base::percent_encode(submitted.course)}});
+            {"path", "/admin/write?audience=" + to_string(a) +
+                         "&course=" + base::percent_encode(submitted.course)}});
     return out;
 }
 
@@ -113,9 +114,10 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     if (!b.text.empty())
         data["preview"] = preview_json(ctx.bot_ctx, v, b, found.example);
     if (const auto n = found.reach.reachable(); !b.text.empty() && n > 0)
-        data["send"] = b.to.who == audience::kind::filtered
-            ? v.plural(texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), n)
-            : v.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), n);
+        data["send"] =
+            b.to.who == audience::kind::filtered
+                ? v.plural(texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), n)
+                : v.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), n);
     if (submitted.time_zone.empty())
         submitted.time_zone = who.time_zone;
     if (!b.text.empty())
@@ -143,7 +145,9 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     data["chips"] = audience_chips(v, submitted, b.to);
     data["has_chips"] = !data["chips"].empty();
     data["audience_title"] = audience_title(v, b);
-    data["list_path"] = "/admin/students?" + site::to_query_string({site::parse_audience_terms(to_string(b.to), "audience"), parse_target(submitted).course_id});
+    data["list_path"] =
+        "/admin/students?" + site::to_query_string({site::parse_audience_terms(to_string(b.to), "audience"),
+                                 parse_target(submitted).course_id});
     if (const auto all = site::course_titles(tx, rights_of(who).editable_courses()); all.size() > 1)
         for (const auto& c : all)
             data["choice"]["courses"].push_back({{"id", c.course_id}, {"option", c.title},
@@ -197,7 +201,8 @@ async::task<http::response> handle_compose_form(
         if (scheduled)
             b.send_at = validate_send_time(site::validate_time_input(submitted.time(), "send_at"), "send_at");
         else if (!submitted.send_at.empty())
-            throw site::validation_error("send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
+            throw site::validation_error(
+                "send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
         send_broadcast(tx, ctx.bot_ctx, by, std::move(b));
     };
     const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact(send));

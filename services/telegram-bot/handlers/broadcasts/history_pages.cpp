@@ -33,7 +33,8 @@ async::task<http::response> broadcast_list_page(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     auto read = [&](db::transaction& tx) {
-        return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, history_rows + 1, skipped);
+        return list_recent_broadcasts(
+            tx, rights_of(who).viewable_courses(), who.user_id, history_rows + 1, skipped);
     };
     auto all = co_await ctx.bot_ctx.db.read_once(read);
     const site::page_translator v(ctx.pages, who);

@@ -83,8 +83,9 @@ std::string format_recipient_counts(const texts::localizer& v, const audience& t
 {
     if (n.total() == 0)
         return v.text(say("There are no recipients right now."));
-    const auto total = to.who == audience::kind::filtered ? v.plural(say("{n} recipient"), say("{n} recipients"), n.total())
-        : v.plural(say("{n} student"), say("{n} students"), n.total());
+    const auto total = to.who == audience::kind::filtered
+                           ? v.plural(say("{n} recipient"), say("{n} recipients"), n.total())
+                           : v.plural(say("{n} student"), say("{n} students"), n.total());
     return total + ": " + format_counts(v, n);
 }
 
@@ -112,7 +113,9 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
                        : b.state == "sending" ? say("Sending")
                                               : say("Stopped");
     return v.text(state) + (counts.empty() ? "" : ": ") + counts + "." +
-           (b.has_lost_rights ? " " + v.text(say("Its author no longer has permission to message these people.")) : "");
+           (b.has_lost_rights
+                   ? " " + v.text(say("Its author no longer has permission to message these people."))
+                   : "");
 }
 
 message progress_message(const texts::localizer& v, const broadcast& b)

@@ -17,7 +17,8 @@ std::string contact_list_path(const contact_filter& filter)
     return "/admin/students" + contact_filter_query(filter);
 }
 
-nlohmann::json usual_filter_chips(const texts::localizer& tr, const contact_filter& now, const segment_counts& n)
+nlohmann::json usual_filter_chips(
+    const texts::localizer& tr, const contact_filter& now, const segment_counts& n)
 {
     auto out = nlohmann::json::array();
     const auto add = [&](std::string_view title, const contact_filter& one, std::optional<int> count) {
@@ -25,11 +26,11 @@ nlohmann::json usual_filter_chips(const texts::localizer& tr, const contact_filt
             one.audience.terms == now.audience.terms && one.is_without_account == now.is_without_account;
         if (count == 0 && !is_chosen)
             return;
-        const auto shown = count.value_or(0) == 0       ? std::string()
+        const auto shown = count.value_or(0) == 0        ? std::string()
                            : *count >= max_segment_count ? std::to_string(max_segment_count - 1) + "+"
-                                                        : std::to_string(*count);
-        out.push_back(
-            {{"path", contact_list_path(one)}, {"name", tr.text(title)}, {"count", shown}, {"chosen", is_chosen}});
+                                                         : std::to_string(*count);
+        out.push_back({{"path", contact_list_path(one)}, {"name", tr.text(title)}, {"count", shown},
+            {"chosen", is_chosen}});
     };
     const auto of_kind = [](const char* kind) {
         contact_filter one;
@@ -115,7 +116,8 @@ nlohmann::json contact_filters_json(const texts::localizer& tr, const contact_fi
         auto without = filter;
         if (std::erase(without.audience.terms, part.term) > 0)
             out["applied"]["terms"].push_back(
-                {{"words", site::describe_audience(tr, {{part}, false, {}, {}})}, {"path", contact_list_path(without)}});
+                {{"words", site::describe_audience(tr, {{part}, false, {}, {}})},
+                    {"path", contact_list_path(without)}});
     }
     if (!filter.search.empty())
         out["applied"]["terms"].push_back(

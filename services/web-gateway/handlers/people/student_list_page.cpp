@@ -96,8 +96,8 @@ struct student_list_params
     contact_filter filter{};
     std::optional<base::uuid> before{};  // the cursor: newest accounts come first
     std::optional<std::int64_t> after{}; // the cursor of people without an account: a Stepik ID
-    std::string new_stepik_id{}; // the Stepik ID of the person who is to get an account
-    std::string error{};         // what was wrong with a form; empty: nothing
+    std::string new_stepik_id{};         // the Stepik ID of the person who is to get an account
+    std::string error{};                 // what was wrong with a form; empty: nothing
 };
 
 // A text that an author can send to students: where the videos are, and how to sign in.
@@ -124,8 +124,8 @@ struct student_list_data
 };
 
 // Fills in the page of people and their numbers.
-void load_audience_page(db::transaction& tx, const student_scope& scope, const std::vector<std::int64_t>& courses,
-    const student_list_params& asked, student_list_data& out)
+void load_audience_page(db::transaction& tx, const student_scope& scope,
+    const std::vector<std::int64_t>& courses, const student_list_params& asked, student_list_data& out)
 {
     student_list_filter page{{}, asked.filter.search, asked.before, students_per_page + 1};
     const auto& filter = asked.filter.audience;
@@ -145,8 +145,8 @@ void load_audience_page(db::transaction& tx, const student_scope& scope, const s
     if (!page.search.empty())
         out.count.reset();
     if (filter.terms.size() == 1 && out.audience.parts.front().term.kind == "stopped_at")
-        out.without_account =
-            count_stopped_without_account(tx, out.audience.courses(), std::stoll(filter.terms.front().subject));
+        out.without_account = count_stopped_without_account(
+            tx, out.audience.courses(), std::stoll(filter.terms.front().subject));
     out.people = list_students(tx, scope, courses, page);
 }
 
@@ -162,7 +162,8 @@ student_list_data load_student_list(db::transaction& tx, const visitor& who, con
     out.counts = count_student_segments(tx, courses);
     out.audience = site::require_audience(tx, who, asked.filter.audience, site::audience_use::list);
     if (asked.filter.is_without_account) {
-        out.people = list_students_without_account(tx, out.audience.courses(), asked.after, students_per_page + 1);
+        out.people =
+            list_students_without_account(tx, out.audience.courses(), asked.after, students_per_page + 1);
         return out;
     }
     out.choices = site::list_audience_choices(tx, who);
@@ -178,7 +179,8 @@ async::task<http::response> render_student_list(
     const auto& filter = asked.filter;
     auto body = [&](db::transaction& tx) { return load_student_list(tx, who, asked); };
     const bool is_heavy = !filter.search.empty() || !filter.audience.terms.empty();
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(who.user_id) : "");
+    const auto alone =
+        co_await g.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(who.user_id) : "");
     auto found = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
     const bool are_strangers = filter.is_without_account;
@@ -204,7 +206,8 @@ async::task<http::response> render_student_list(
     for (const auto& p : found.people)
         data["people"].push_back(student_card_json(tr, p, found.titles));
     data["none"] = found.people.empty();
-    data["can_export_strangers"] = are_strangers && !found.people.empty() && rights_of(who, right::exports).is_staff();
+    data["can_export_strangers"] =
+        are_strangers && !found.people.empty() && rights_of(who, right::exports).is_staff();
     data["left"] = nlohmann::json::array();
     for (const auto& [id, people] : found.former_students)
         data["left"].push_back({{"course_title", found.titles[id]}, {"path", unenrolled_page_path(id)},

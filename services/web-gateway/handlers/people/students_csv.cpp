@@ -78,8 +78,9 @@ async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_
     const bool are_strangers = download->filter.is_without_account;
     std::vector<student_list_item> people;
     auto body = [&](db::transaction& tx) {
-        people = are_strangers ? list_students_without_account(tx, courses, download->after, students_per_chunk)
-                               : list_students(tx, scope_of(download->staff), courses, chunk);
+        people = are_strangers
+                     ? list_students_without_account(tx, courses, download->after, students_per_chunk)
+                     : list_students(tx, scope_of(download->staff), courses, chunk);
         return load_students_progress(tx, people, courses);
     };
     const auto searcher = download->filter.search.empty() ? std::string() : download->staff.name;

@@ -257,7 +257,8 @@ notification_settings load_notification_settings(db::transaction& tx, const base
     for (const auto& r : tx.exec(select_notifications, user_id)) {
         out.by_telegram = db::get<bool>(r, "notice_telegram");
         out.by_email = db::get<bool>(r, "notice_email");
-        out.wants_offers = db::get<bool>(r, "wants_offers") || !db::get<std::vector<std::string>>(r, "sellers").empty();
+        out.wants_offers =
+            db::get<bool>(r, "wants_offers") || !db::get<std::vector<std::string>>(r, "sellers").empty();
         for (const auto& topic : db::get<std::vector<std::string>>(r, "muted_topics"))
             out.muted_topics.insert(topic);
         out.quiet_from = db::get_optional<std::string>(r, "quiet_from");

@@ -39,7 +39,8 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     false}; // planned per call: most conditions are unused
 
 constexpr db::statement select_kept_contacts{"accounts.keep_contacts",
-    "select id from accounts.students_in_scope($1, $2, $3) where id in (select unnest($4::uuid[])) order by id", false};
+    "select id from accounts.students_in_scope($1, $2, $3) where id in (select unnest($4::uuid[])) order by id",
+    false};
 
 constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
@@ -134,8 +135,8 @@ std::optional<progress_summary> read_progress_summary(const pqxx::row& r)
 
 } // namespace
 
-std::vector<student_list_item> list_students_without_account(
-    db::transaction& tx, const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit)
+std::vector<student_list_item> list_students_without_account(db::transaction& tx,
+    const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit)
 {
     std::vector<student_list_item> out;
     for (const auto& r : tx.exec(select_without_account, courses, after, limit)) {
@@ -150,10 +151,12 @@ std::vector<student_list_item> list_students_without_account(
 std::vector<base::uuid> keep_contacts(
     db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people)
 {
-    return db::column<base::uuid>(tx.exec(select_kept_contacts, scope.everybody, scope.courses, scope.creator, people), "id");
+    return db::column<base::uuid>(
+        tx.exec(select_kept_contacts, scope.everybody, scope.courses, scope.creator, people), "id");
 }
 
-int count_stopped_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id)
+int count_stopped_without_account(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id)
 {
     int out = 0;
     for (const auto course_id : courses)

@@ -51,10 +51,11 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
 std::vector<base::uuid> keep_contacts(
     db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people);
 // The people on Stepik's lists of these courses who have no account here, after the Stepik ID `after`.
-std::vector<student_list_item> list_students_without_account(
-    db::transaction& tx, const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit);
+std::vector<student_list_item> list_students_without_account(db::transaction& tx,
+    const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit);
 // How many of those who have stopped at this lesson have no account, and so are in no audience.
-int count_stopped_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id);
+int count_stopped_without_account(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id);
 
 // A student is stuck who came to Stepik within two weeks and has passed no lesson for a week, and away who did not come.
 // Neither has finished the course.
