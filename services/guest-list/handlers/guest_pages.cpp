@@ -4,6 +4,7 @@
 #include "storage/guests.hpp"
 #include "storage/links.hpp"
 
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/form_fields.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -33,7 +34,9 @@ async::task<http::response> render_guests_page(
     const auto permissions = rights_of(who);
     std::vector<site::course_title> known;
     std::vector<guest_link> made;
+    nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
+        actions = site::audience_actions(tx, who, "guests");
         known = site::course_titles(tx, permissions.editable_courses());
         made = list_links(tx, permissions);
         return list_guests(tx, permissions);
@@ -44,6 +47,7 @@ async::task<http::response> render_guests_page(
     nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", known.empty()},
         {"form_first", found.empty() || !error.empty()}};
     data.update(site::json_of(entered));
+    data["audience_actions"] = actions;
     data["any_links"] = !made.empty();
     for (const auto& l : made)
         data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},

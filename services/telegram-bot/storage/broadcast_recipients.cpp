@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(recipient, (),
         course_title, contact, reply_to, lesson_id, lesson_title))
 BOOST_DESCRIBE_STRUCT(recipient_profile, (), (course_id, name, need))
 BOOST_DESCRIBE_STRUCT(email_headers, (), (email, reply_to, token))
-BOOST_DESCRIBE_STRUCT(recipient_outcome, (), (user_id, name, outcome))
+BOOST_DESCRIBE_STRUCT(recipient_outcome, (), (user_id, email, outcome))
 
 namespace {
 
@@ -132,9 +132,7 @@ constexpr db::statement select_headers{"telegram.select_headers", R"(
     where r.user_id = $1 and r.letter_id = $2 and w.bot is not null)"};
 
 constexpr db::statement select_outcomes{"telegram.outcomes_of_broadcast", R"(
-    select v.user_id, v.outcome,
-      coalesce(nullif(concat_ws(' ', nullif(r.first_name, ''), nullif(r.last_name, '')), ''), n.email, '') as name
-    from telegram.v_broadcast_recipients v left join accounts.v_readers r using (user_id)
+    select v.user_id, v.outcome, coalesce(n.email, '') as email from telegram.v_broadcast_recipients v
     left join accounts.v_notice_settings n using (user_id)
     where v.broadcast_id = $1 and v.place > $2 and v.place <= $2::int + $3::int order by v.place)"};
 

@@ -107,7 +107,7 @@ std::optional<email_headers> load_email_headers(
 struct recipient_outcome
 {
     base::uuid user_id{};
-    std::string name;    // or the email; empty: the account is gone
+    std::string email;   // empty: there is none, or the account is gone
     std::string outcome; // waiting, by_telegram, by_email, unreachable, limited, failed, withdrawn
 };
 // The first `limit` recipients after `skipped`; those who got no message come first.

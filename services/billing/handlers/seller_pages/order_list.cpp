@@ -9,6 +9,7 @@
 #include "storage/products.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -48,11 +49,15 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
 {
     managed_shops shops;
     std::vector<product> products;
+    const bool are_unpaid = params.state == "open" || params.state == "expired";
+    nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, params.seller);
         if (shops.empty())
             return std::vector<order>();
         products = list_seller_products(tx, shops.current().seller_id);
+        if (params.state != "refunded")
+            actions = site::audience_actions(tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
         order_search s;
         s.seller_id = shops.current().seller_id;
         s.text = params.text;
@@ -80,6 +85,8 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         data["chips"].push_back({{"name", tr.text(name)}, {"chosen", key == params.state},
             {"path", std::string(sales_path) + "/orders" + seller + text +
                          (key.empty() ? "" : "&state=" + std::string(key))}});
+    data["audience_actions"] = actions;
+    data["are_unpaid"] = are_unpaid;
     for (const auto& o : found)
         data["orders"].push_back({{"number", o.number}, {"path", path_of_order(o.order_id)},
             {"title", title_with_quantity(o.title, o.quantity)}, {"email", o.email},

@@ -7,9 +7,9 @@ create view v_audiences as
         union all select 'unpaid', seller_id, seller_id, name, 0 from sellers
         union all select 'product_buyers', product_id, seller_id, concat_ws(': ', listed_title, title),
             -extract(epoch from created_at) from products where state <> 'draft' and not is_restricted
-        union all select 'product_waitlist', product_id, seller_id, title, -extract(epoch from created_at) from products p
-            where listed_by is null and (places is not null or shares_places_with is not null
-                or exists (select from waiting w where w.product_id = p.product_id))) a
+        union all select 'product_waitlist', product_id, seller_id, concat_ws(': ', listed_title, title),
+            -extract(epoch from created_at) from products p
+            where places is not null or exists (select from waiting w where w.product_id = p.product_id)) a
     join seller_courses c using (seller_id);
 
 -- An order belongs to the first course of its contents. An order is unpaid until the person gets that product.

@@ -7,6 +7,7 @@
 #include "storage/certificates/staff_holder_queries.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/display_name.hpp"
@@ -149,7 +150,9 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
 {
     const auto search = parse_holder_search(request);
     const auto rights = site::rights_of(who);
+    nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
+        actions = site::audience_actions(tx, who, "graduates");
         return holder_list{list_visible_designs(tx, rights),
             count_holders(tx, rights, base::now() - recent_period),
             list_holders(tx, rights, search.only, holders_per_page + 1)};
@@ -157,6 +160,7 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
     auto found = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
     auto data = holder_overview_data(tr, who, found, search);
+    data["audience_actions"] = actions;
     const auto query = search.to_query_string(search.show);
     if (site::drop_extra_row(found.rows, holders_per_page))
         data["earlier"] =

@@ -4,6 +4,7 @@
 #include "storage/exams/results.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -39,6 +40,7 @@ async::task<http::response> render_exam_results(
             {"next",
                 site::drop_extra_row(takers, results_per_page) ? page_query(skip + results_per_page) : ""},
             {"edits", rights_of(who, site::right::course).can_edit(e.course_id)}});
+        data["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
         for (const auto& t : takers) {
             auto line = site::json_of(t);
             line.update({{"who", !t.name.empty() ? t.name : t.email.value_or(tr.text(texts::say("Student")))},

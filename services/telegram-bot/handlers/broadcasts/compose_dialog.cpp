@@ -67,7 +67,7 @@ async::task<std::optional<broadcast>> load_selected_broadcast(
                    ? find_broadcast(tx, *id)
                    : std::nullopt;
     };
-    auto found = co_await ctx.db.read_once(read);
+    auto found = co_await ctx.db.snapshot(read);
     if (found &&
         !std::ranges::all_of(found->courses, [&](auto c) { return staff_permissions(t).can_view(c); }))
         found.reset();

@@ -4,6 +4,7 @@
 #include "handlers/broadcasts/message_formatting.hpp"
 #include "handlers/broadcasts/site_routes.hpp"
 
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -54,9 +55,12 @@ async::task<http::response> broadcast_details_page(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     broadcast b;
+    std::optional<site::contact_links> links;
     auto read = [&](db::transaction& tx) {
         b = load_visible_broadcast(tx, who, id);
-        return list_recipient_outcomes(tx, id, skipped, history_rows + 1);
+        auto found = list_recipient_outcomes(tx, id, skipped, history_rows + 1);
+        links.emplace(tx, who, found, &recipient_outcome::user_id);
+        return found;
     };
     auto readers = co_await ctx.bot_ctx.db.snapshot(read);
     auto data = history_row(site::page_translator(ctx.pages, who), b);
@@ -67,9 +71,12 @@ async::task<http::response> broadcast_details_page(
     data["lacks_mail"] = !ctx.bot_ctx.has_mail && (b.state == "scheduled" || b.declined > 0);
     if (site::drop_extra_row(readers, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
-    for (const auto& r : readers)
-        data["readers"].push_back(
-            {{"user_id", base::to_string(r.user_id)}, {"person", r.name}, {r.outcome, true}});
+    for (const auto& r : readers) {
+        nlohmann::json row{{r.outcome, true}};
+        // Of somebody who is no contact, staff know only the address that they typed.
+        links->add_to(row, r.user_id, links->path(r.user_id).empty() ? r.email : "");
+        data["readers"].push_back(std::move(row));
+    }
     co_return ctx.render("broadcast", data, who);
 }
 

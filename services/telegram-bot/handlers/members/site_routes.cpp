@@ -3,6 +3,7 @@
 
 #include "storage/member_lists.hpp"
 
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/free_access.hpp"
 #include "coursegate/site/idempotency.hpp"
@@ -93,7 +94,9 @@ async::task<http::response> members_page(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     const auto read = [&](db::transaction& tx) {
-        return members_json(tx, who, id, skipped, members_per_page);
+        auto out = members_json(tx, who, id, skipped, members_per_page);
+        out["audience_actions"] = site::audience_actions(tx, who, "channel_members:" + base::to_string(id));
+        return out;
     };
     auto data = co_await ctx.bot_ctx.db.snapshot(read);
     data["channel_id"] = base::to_string(id);

@@ -10,6 +10,7 @@
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -267,6 +268,14 @@ std::string segment_heading(
         {{"lesson", title}});
 }
 
+// Those of the segment who have an account. Empty: no audience matches it.
+std::string segment_audience(const segment_params& w)
+{
+    if (w.segment == student_segment::passed)
+        return "passed:" + std::to_string(w.lesson_id.value());
+    return w.segment == student_segment::enrolled ? "enrolled" : w.segment == student_segment::active ? "active" : "";
+}
+
 std::string format_optional_time(const std::optional<base::time_point>& t, const reader& who)
 {
     return t ? format_date_time(*t, who) : std::string();
@@ -346,7 +355,10 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
     const analytics_builder builder(g.pages, who);
     std::vector<lesson> lessons;
     course of;
+    nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
+        if (const auto terms = segment_audience(params); !terms.empty())
+            actions = site::audience_actions(tx, who, terms, params.course_id);
         of = require_course(tx, params.course_id, "course");
         lessons = load_course_lessons(tx, params.course_id);
         return list_segment_students(tx, params.course_id, params.segment, params.segment_lesson_ids(lessons),
@@ -360,6 +372,9 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
     data["course_title"] = of.name();
     if (rights_of(who, right::exports).can_view(params.course_id))
         data["csv"] = std::string(section) + "/students/csv" + segment_query_string(params);
+    if (!actions.is_null())
+        actions["can_download"] = false; // the page's own file has the people without an account, too
+    data["audience_actions"] = actions;
     data["of_lesson"] = params.segment == student_segment::passed;
     data["rows"] = nlohmann::json::array();
     for (const auto& s : found) {

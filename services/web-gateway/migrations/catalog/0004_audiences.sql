@@ -52,7 +52,7 @@ language sql stable as $$
 create view accounts.v_own_audiences as
     select kind, null::uuid as item_id, null::bigint as number, course_id, array[course_id] as guarded_by, '' as title,
         0::bigint as position
-    from courses, unnest('{contacts, students, stuck, away, finishing, active, quiet, expiring, former}'::text[]) kind
+    from courses, unnest('{contacts, students, enrolled, stuck, away, finishing, active, quiet, expiring, former}'::text[]) kind
     union all
     select kind, null, lesson_id, course_id, array[course_id], coalesce(nullif(lesson_title, ''), lesson_id::text),
         course_id * 1000000 + module_position * 1000 + lesson_position
@@ -85,6 +85,8 @@ begin
     when 'students' then
         return query select user_id, course_id from accounts.v_course_students
             where course_id = any (in_courses) and not is_teacher and greatest(coalesce(until, 'infinity'), now()) <> now();
+    when 'enrolled' then
+        return query select user_id, course_id from accounts.current_enrolments where course_id = any (in_courses);
     when 'stuck' then
         return query select user_id, course_id from accounts.current_enrolments
             join accounts.people_in_need using (course_id, stepik_user_id)
