@@ -62,6 +62,11 @@ def add_students(world, students, lessons):
         stuck,
         away,
     )
+    # The others are newcomers, or they would be stuck, too.
+    world.sql(
+        "update learning.enrolments set date_joined = now() - interval '3 days' where stepik_user_id <> all (%s)",
+        stuck + away,
+    )
     world.sql(
         """insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,
             missing_steps, backfill)

@@ -24,6 +24,7 @@ pytestmark = [pytest.mark.long("large-school"), pytest.mark.optimised]
 STUDENTS = 100_000
 MAX_STATEMENT_MS = 2000
 AUDIENCES = ("everybody", "stuck", "away", "finishing", "quiet_7", "passed_{lesson}", "unpassed_{lesson}")
+AUDIENCES += ("contacts,-guests", "attended:{show},-event_buyers:{show}")
 STAFF = ("owner", "administrator")
 
 # The value of a route's parameter, by the path before it. The names in braces are keys of LargeSchool.ids.
@@ -61,7 +62,7 @@ QUERIES = {
     "/admin/students/{id}/merge": "from={other_student}",
     "/admin/trouble/buyers": "course={course}",
     "/admin/trouble/failures": "course={course}&for=person&reason=",
-    "/admin/write": "show=everybody",
+    "/admin/write": "audience=contacts",
 }
 # Each of these returns one stored file, which it finds by its key.
 FILES = {

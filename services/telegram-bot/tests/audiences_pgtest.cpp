@@ -230,8 +230,9 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
         co_await w.run_until(
             "select from telegram.broadcasts having count(*) filter (where state = 'stopped') = 2"
             " and max(queued) = 4");
-        CHECK(w.query_value("select string_agg(left(u.email, 4), ' ' order by u.email) from telegram.mail_queue q"
-                            " join accounts.users u on u.id = q.user_id") == "2002 2003 2005");
+        CHECK(w.query_value(
+                  "select string_agg(left(u.email, 4), ' ' order by u.email) from telegram.mail_queue q"
+                  " join accounts.users u on u.id = q.user_id") == "2002 2003 2005");
         auto describe = [&](db::transaction& tx) {
             texts::user_locale english;
             english.language = "en";

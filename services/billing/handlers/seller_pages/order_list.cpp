@@ -57,7 +57,8 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
             return std::vector<order>();
         products = list_seller_products(tx, shops.current().seller_id);
         if (params.state != "refunded")
-            actions = site::audience_actions(tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
+            actions = site::audience_actions(
+                tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
         order_search s;
         s.seller_id = shops.current().seller_id;
         s.text = params.text;

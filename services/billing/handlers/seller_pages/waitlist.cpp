@@ -47,7 +47,9 @@ async::task<http::response> seller_waitlist_page(
     const shop_translator tr(ctx.pages, who);
     nlohmann::json data{{"title", line.what.title}, {"path", path_of_product_editor(id)}, {"held", line.held},
         {"has_limit", line.seats_left.has_value()}, {"free", line.seats_left.value_or(0)}};
-    auto count = [&](db::transaction& tx) { return site::audience_actions(tx, who, "product_waitlist:" + base::to_string(id)); };
+    auto count = [&](db::transaction& tx) {
+        return site::audience_actions(tx, who, "product_waitlist:" + base::to_string(id));
+    };
     data["audience_actions"] = co_await ctx.db.snapshot(count);
     for (const auto& person : line.people) {
         auto row = site::json_of(person);

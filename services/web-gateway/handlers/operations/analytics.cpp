@@ -273,7 +273,9 @@ std::string segment_audience(const segment_params& w)
 {
     if (w.segment == student_segment::passed)
         return "passed:" + std::to_string(w.lesson_id.value());
-    return w.segment == student_segment::enrolled ? "enrolled" : w.segment == student_segment::active ? "active" : "";
+    return w.segment == student_segment::enrolled ? "enrolled"
+           : w.segment == student_segment::active ? "active"
+                                                  : "";
 }
 
 std::string format_optional_time(const std::optional<base::time_point>& t, const reader& who)

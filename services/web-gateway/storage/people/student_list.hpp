@@ -47,7 +47,7 @@ struct student_list_filter
 // `courses`: those whose progress the reader sees; needed even if `scope` is everybody.
 std::vector<student_list_item> list_students(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const student_list_filter& filter);
-// Those of `people` who are in the scope, sorted.
+// Those of `people` who are in the scope. Both lists are sorted.
 std::vector<base::uuid> keep_contacts(
     db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people);
 // The people on Stepik's lists of these courses who have no account here, after the Stepik ID `after`.
