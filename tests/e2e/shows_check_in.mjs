@@ -38,7 +38,7 @@ async function makeLinks(author) {
 
 async function checkInvalidCodes(front) {
   await front.locator('#start').focus();
-  await front.keyboard.type('menu\n'); // a hand scanner types wherever the focus is
+  await front.keyboard.type('https://example.org/menu\n'); // a hand scanner types wherever the focus is
   assertVerdict(await front.nthVerdict(0), 'garbage', /Это не билет/);
   assertVerdict(await front.scan(codes.forged), 'forged', /не настоящий/);
   assertVerdict(await front.scan(codes.other_show), 'other_show', /другое событие/);
