@@ -298,7 +298,7 @@ def check_author_reports(school, show, people):
         is None
     )
     attendees = f"/admin{show['path']}/people"
-    row = author.get(attendees).partition(emails[2])[2].partition("</li>")[0]
+    row = author.get(attendees).partition(emails[1])[2].partition("</li>")[0]
     assert all(text in row for text in ("эфир: 10 мин", "запись: 1 мин", "2 из 5 · =1+1 &lt;b&gt;тихо")), row
     assert "<b>тихо" not in author.get(f"{studio}/numbers") and "<b>тихо" in html.unescape(
         author.get(f"{studio}/numbers")
