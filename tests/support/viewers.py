@@ -118,9 +118,8 @@ def create_viewers(school, show, count, edge_urls=None):
                 jsonb_populate_record(null::billing.orders, bought || jsonb_build_object('order_id', id, 'user_id', id,
                     'ordinal', nextval(pg_get_serial_sequence('billing.orders', 'ordinal')))) copy),
         tickets as (
-            insert into tickets.tickets overriding system value select copy.* from model, people,
-                jsonb_populate_record(null::tickets.tickets, ticket || jsonb_build_object('ticket_id', id, 'order_id', id,
-                    'buyer_id', id, 'holder_id', id, 'number', nextval(pg_get_serial_sequence('tickets.tickets', 'number')))) copy),
+            insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)
+            select id, (ticket->>'show_id')::uuid, (ticket->>'kind_id')::uuid, id, 1, id, id from model, people),
         viewings as (insert into stage.viewings (token_hash, show_id, user_id) select sha256(token::bytea), show_id, id from model, people)
         select token, id::text from people, model""",
         show["show_id"],

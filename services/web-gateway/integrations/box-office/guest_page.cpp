@@ -28,7 +28,7 @@ async::task<http::response> render_guest_page(
     for (const auto& type : types)
         data["types"].push_back({{"kind_id", base::to_string(type.kind_id)}, {"type_title", type.title},
             {"is_sold_out", type.is_sold_out()}});
-    co_return render_admin_page(g, who, "/admin/events", "event_guest", data, error.empty() ? 200 : 422);
+    co_return render_admin_page(g, who, request.path, "event_guest", data, error.empty() ? 200 : 422);
 }
 
 async::task<http::response> event_guest_page(gateway& g, http::request& request, const visitor& who)
