@@ -98,8 +98,7 @@ async function scheduleAndCancel(page, checkPage) {
 
 async function offerToRita(page, checkPage) {
   await page.goto(`${site}/admin/students/${rita.id}`);
-  await page.getByText('Timeline', { exact: true }).click();
-  await page.getByText('Message sent by email: Need a hand?').waitFor();
+  await page.locator('#activity-message li', { hasText: 'Need a hand?' }).getByText('sent by email').waitFor();
   await page.getByRole('link', { name: 'Send message' }).click();
   await page.getByText('Edit message').click();
   await page.getByLabel('Message text').fill('Hello, {nmae}! Half price until Friday.');

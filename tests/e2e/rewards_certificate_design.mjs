@@ -94,8 +94,7 @@ try {
   await page.goto(`${site}/admin`);
   await page.getByText(/Сегодня выдан/).waitFor();
   await page.goto(`${site}/admin/students/${graduate}`);
-  await page.locator('main').getByRole('link', { name: 'Сертификаты' }).click();
-  await page.getByRole('link', { name: 'Борис Выпускников' }).click();
+  await page.locator('#activity-certificate').getByRole('link').click();
   await page.locator('summary', { hasText: 'Отозвать сертификат' }).click();
   await page.locator('#reason').fill('Решения списаны');
   await checkPage(page, 'holder');

@@ -1,18 +1,20 @@
 """Four people open every student page that they can reach, in Russian, which has the longest words. The tabs are the
 same on each page, and nothing overlaps or is cut off (layout.mjs). The long tests add two widths, the Mini App, axe
-and screenshots."""
+and screenshots. Staff see the owner of everything on one contact page, to which all their pages link."""
 import base64
 import re
 
 import pytest
 
 from support import box_office
+from support.contact_links import ContactLinkCrawler
 from support.images import photo_jpeg
 from support.private_channel import PrivateChannel
 from support.site_crawler import SiteCrawler, matches, page_routes
-from support.small_school import SmallSchool
+from support.small_school import STUDENT_SURNAME, SmallSchool
 from support.stage import add_live_show, go_live
 from support.world import BOT_TOKEN, COURSE, World, eventually
+from visitor import Refused
 
 TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
 # The student who owns everything must see every other route.
@@ -96,6 +98,35 @@ def walk(school, name, person, *, is_thorough=True, time_zone="Europe/Moscow", t
 
 def test_owner_of_everything_on_a_phone(school):
     assert walk(school, "owner", school.sign_in("student"), is_thorough=False) == []
+
+
+def test_staff_pages_link_the_name_of_a_contact(school):
+    student = school.student
+    crawler = ContactLinkCrawler(school.seller, student["id"], [STUDENT_SURNAME, student["email"]])
+    # A walk opens one URL of each kind, so those of the contact's page come first.
+    for url in (f"/admin/students/{student['id']}", "/admin", *school.unlinked_paths):
+        crawler.follow(url)
+    assert not crawler.problems, "\n".join(crawler.problems)
+    for route in ("/admin/sales/orders", "/admin/work", "/admin/rewards", "/admin/grants", "/admin/events/{id}/people"):
+        assert any(matches(route, url) for url in crawler.naming), route
+
+
+def test_contact_page_agrees_with_the_orders(school):
+    """A ticket holder without a course has a page, too, and so has the person who accepts a ticket."""
+    world, buyer, friend = school.world, box_office.add_person(school), box_office.add_person(school)
+    tickets = box_office.buy(school, buyer, school.show, quantity=3)
+    ((order,),) = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
+    world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "600", "reason": "a discount", "closes": False})
+    page = school.seller.get(f"/admin/students/{buyer.id}")
+    assert "<strong>900\xa0₽</strong>" in page and order in page and school.show["show_id"] in page
+
+    with pytest.raises(Refused, match="404"):
+        school.seller.get(f"/admin/students/{friend.id}")
+    transfer = f"/tickets/{tickets[0]}/hand-over"
+    link = re.search(r"/take-ticket/\w+", buyer.send(transfer, transfer))[0]
+    friend.send(link, link)
+    page = school.seller.get(f"/admin/students/{friend.id}")
+    assert school.show["show_id"] in page and order not in page
 
 
 @pytest.mark.long("browser")

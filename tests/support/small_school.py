@@ -13,6 +13,7 @@ from support.school import School
 from support.stage import go_live
 from support.world import COURSE, eventually
 
+STUDENT_SURNAME = "Sokolova"  # Nobody else has it.
 ROLES = {"student": None, "author": {"role": "author", "course_id": COURSE}, "administrator": {"role": "admin"}}
 
 
@@ -29,7 +30,7 @@ class SmallSchool(School):
         super().__init__(world, ["telegram-bot", *world.modules], web_gateway=gateway, stage=stage, telegram_bot=bot)
         world.control("PUT", "/settings", {"telegram_chat_per_second": 0})
         world.attach_videos(self.lessons[:2])
-        self.people = {role: self.add_person(grant) for role, grant in ROLES.items()}
+        self.people = {role: self.add_person(grant, role) for role, grant in ROLES.items()}
         self.student = self.people["student"]
         enable_staff_commands(world)
         self.sign_in("administrator")  # Their staff commands need a second factor.
@@ -37,8 +38,8 @@ class SmallSchool(School):
         eventually(60, "the videos are open", lambda: world.grants() == 2)
         self.ids = {"course": COURSE, "lesson": self.lessons[0], "student": self.student["id"]}
 
-    def add_person(self, grant=None):
-        person = self.enrol()
+    def add_person(self, grant=None, role=None):
+        person = self.enrol(last_name=STUDENT_SURNAME if role == "student" else "Petrova")
         person["telegram"] = person["user"] + OFFSET
         link_account(self.world, person["user"], person["id"])
         if grant:

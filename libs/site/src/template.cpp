@@ -12,6 +12,8 @@ constexpr std::string_view text_begin = "{{#t}}";
 constexpr std::string_view text_end = "{{/t}}";
 constexpr std::string_view part_begin = "{{> ";
 constexpr std::string_view title_begin = "{{! title: ";
+constexpr std::string_view inline_mark =
+    "{{! inline }}"; // begins a partial that needs no line break after it
 constexpr std::string_view tag_end = "}}";
 
 [[noreturn]] void throw_template_error(const std::string& name, const std::string& what)
@@ -65,7 +67,10 @@ std::string expand_partials(const std::string& name, const files& all, std::stri
             if (found == all.end())
                 throw base::bad_configuration(
                     "partial " + part + ".part.html of template " + name + " is missing");
-            return expand_partials(name, all, found->second, depth + 1);
+            auto out = expand_partials(name, all, found->second, depth + 1);
+            if (out.starts_with(inline_mark))
+                out.pop_back();
+            return out;
         });
 }
 

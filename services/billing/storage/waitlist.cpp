@@ -163,9 +163,12 @@ void leave_waitlist(db::transaction& tx, const base::uuid& product_id, const bas
 
 std::vector<waitlist_member> list_waitlist_members(db::transaction& tx, const base::uuid& product_id)
 {
-    auto out = db::read_all<waitlist_member>(tx.exec(select_waitlist, product_id));
-    for (auto& person : out)
+    std::vector<waitlist_member> out;
+    for (const auto& r : tx.exec(select_waitlist, product_id)) {
+        auto& person = out.emplace_back(db::read<waitlist_member>(r));
         person.email = site::display_email(person.email);
+        person.user_id = db::get<base::uuid>(r, "user_id");
+    }
     return out;
 }
 

@@ -78,6 +78,7 @@ struct waitlist_member
     std::optional<base::time_point> offered_until{};
     // Why there is no offer yet: paused, no_place, too_few_places, is_ordering, or due (an offer is being made).
     std::optional<std::string> reason{};
+    base::uuid user_id{}; // not in the API
 };
 BOOST_DESCRIBE_STRUCT(
     waitlist_member, (), (email, quantity, joined_at, lapses, place_in_line, order_id, offered_until, reason))

@@ -5,6 +5,7 @@
 #include "storage/links.hpp"
 
 #include "coursegate/site/audience.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/form_fields.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -35,11 +36,14 @@ async::task<http::response> render_guests_page(
     std::vector<site::course_title> known;
     std::vector<guest_link> made;
     nlohmann::json actions;
+    site::contact_links contacts;
     auto body = [&](db::transaction& tx) {
         actions = site::audience_actions(tx, who, "guests");
         known = site::course_titles(tx, permissions.editable_courses());
         made = list_links(tx, permissions);
-        return list_guests(tx, permissions);
+        auto out = list_guests(tx, permissions);
+        contacts = {tx, who, out, &guest::user_id, site::right::free_access};
+        return out;
     };
     const auto found = co_await db.transact(body);
 
@@ -56,12 +60,14 @@ async::task<http::response> render_guests_page(
     for (const auto& c : known)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", entered.course == std::to_string(c.course_id)}});
-    for (const auto& g : found)
+    for (const auto& g : found) {
         data["guests"].push_back({{"email", g.email}, {"path", path + ("/" + base::to_string(g.guest_id))},
             {"guest_id", base::to_string(g.guest_id)},
             {"course_title", site::find_course_title(known, g.course_id)}, {"waits", !g.has_account},
             {"until", g.until ? tr.format_last_day(*g.until) : std::string()},
             {"over", g.until && *g.until <= base::now()}});
+        contacts.add_to(data["guests"].back(), g.user_id);
+    }
     auto part = pages.render_content("guests", data, reader_of(who));
     part.is_wide = true;
     co_return to_response(part, error.empty() ? 200 : 422);

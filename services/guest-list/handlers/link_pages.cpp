@@ -3,6 +3,7 @@
 #include "storage/guests.hpp"
 #include "storage/links.hpp"
 
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/form_fields.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -102,15 +103,18 @@ async::task<http::response> new_link_form(const link_context& ctx, http::request
     co_return http::response::redirect(link_page_path(link_id));
 }
 
-nlohmann::json guest_row_json(const site::page_translator& tr, const link_guest& g)
+nlohmann::json guest_row_json(
+    const site::page_translator& tr, const link_guest& g, const site::contact_links& contacts)
 {
     const auto email = g.email.value_or("");
-    return {{"guest_id", base::to_string(g.guest_id)}, {"day", tr.format_day(g.came_at)},
+    nlohmann::json out{{"guest_id", base::to_string(g.guest_id)}, {"day", tr.format_day(g.came_at)},
         {"is_" + g.state, true},
         {"who", !g.name.empty()  ? g.name
                 : !email.empty() ? email
                                  : tr.text(say("Unnamed guest"))},
         {"email", g.name.empty() ? std::string() : email}};
+    contacts.add_to(out, g.user_id, out["who"]);
+    return out;
 }
 
 async::task<http::response> link_page(const link_context& ctx, http::request& request, const visitor& who)
@@ -119,9 +123,11 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
     const auto permissions = rights_of(who);
     guest_link l;
     std::vector<link_guest> session;
+    site::contact_links contacts;
     auto body = [&](db::transaction& tx) {
         l = require_visible_link(tx, permissions, to.id);
         session = list_link_guests(tx, to.id);
+        contacts = {tx, who, session, &link_guest::user_id, site::right::free_access};
         return load_invitation_card(tx, to, {}).value();
     };
     const auto card = co_await ctx.db.transact(body);
@@ -136,7 +142,7 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
     if (changes && l.state == "open")
         data["to_send"] = share_message_json(ctx, tr, to, card);
     for (const auto& g : session)
-        data["guests"].push_back(guest_row_json(tr, g));
+        data["guests"].push_back(guest_row_json(tr, g, contacts));
     co_return render_staff_page(ctx, who, "guest_link", data);
 }
 
@@ -148,10 +154,12 @@ async::task<http::response> email_invitation_page(
     const auto permissions = rights_of(who);
     guest g;
     std::string holder;
+    site::contact_links contacts;
     std::string email_status;
     auto body = [&](db::transaction& tx) {
         g = require_visible_guest(tx, permissions, to.id);
         holder = guest_account_label(tx, to.id);
+        contacts = {tx, who, std::vector{g}, &guest::user_id, site::right::free_access};
         email_status = invitation_email_status(tx, to.id);
         return load_invitation_card(tx, to, {}).value();
     };
@@ -159,7 +167,8 @@ async::task<http::response> email_invitation_page(
 
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"email", g.email}, {"course_title", card.course},
-        {"until", format_end_date(tr, g.until)}, {"is_" + card.state, true}, {"holder", holder}};
+        {"until", format_end_date(tr, g.until)}, {"is_" + card.state, true}};
+    contacts.add_to(data, g.user_id, holder);
     if (card.state == "open" && permissions.can_edit(g.course_id)) {
         data["to_send"] = share_message_json(ctx, tr, to, card);
         if (ctx.can_send_email)

@@ -114,6 +114,13 @@ std::string course_title_or_id(std::int64_t course_id, const std::string& title)
     return title.empty() ? std::to_string(course_id) : title;
 }
 
+guest read_guest(const pqxx::row& r)
+{
+    auto out = db::read<guest>(r);
+    out.user_id = db::get_optional<base::uuid>(r, "user_id");
+    return out;
+}
+
 std::string audit_target(const guest& g)
 {
     return "course/" + std::to_string(g.course_id) + "/guest/" + base::to_string(g.guest_id);
@@ -210,16 +217,19 @@ void record_acceptance(
 
 std::vector<guest> list_guests(db::transaction& tx, const site::staff_rights& permissions)
 {
-    return db::read_all<guest>(tx.exec(select_guests, permissions.viewable_courses()));
+    std::vector<guest> out;
+    for (const auto& r : tx.exec(select_guests, permissions.viewable_courses()))
+        out.push_back(read_guest(r));
+    return out;
 }
 
 guest require_visible_guest(
     db::transaction& tx, const site::staff_rights& permissions, const base::uuid& guest_id)
 {
-    const auto found = db::read_first<guest>(tx.exec(select_guest, guest_id));
-    if (!found || !permissions.can_view(found->course_id))
+    const auto found = tx.exec(select_guest, guest_id);
+    if (found.empty() || !permissions.can_view(db::get<std::int64_t>(found[0], "course_id")))
         throw site::not_found("Guest not found.", "id");
-    return *found;
+    return read_guest(found[0]);
 }
 
 std::string guest_account_label(db::transaction& tx, const base::uuid& guest_id)

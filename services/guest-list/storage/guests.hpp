@@ -31,6 +31,7 @@ struct guest
     bool has_account = false;                // the invitation has taken effect
     std::optional<base::time_point> until{}; // nullopt: no end date
     base::time_point invited_at{};
+    std::optional<base::uuid> user_id{}; // with `has_account`; not in the API
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until, invited_at))

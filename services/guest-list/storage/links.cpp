@@ -37,7 +37,7 @@ constexpr db::statement update_closed{"guests.close_link",
     "update guests.links set closed_at = now() where link_id = $1 and closed_at is null"};
 
 constexpr db::statement select_link_guests{"guests.guests_of_link", R"(
-    select g.guest_id, trim(u.first_name || ' ' || u.last_name) as name,
+    select g.guest_id, g.user_id, trim(u.first_name || ' ' || u.last_name) as name,
       case when e.email not like '%.invalid' then e.email end as email, g.state, g.came_at
     from guests.link_guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
     where g.link_id = $1 order by g.came_at desc, g.guest_id)"};
@@ -134,7 +134,10 @@ guest_link require_visible_link(
 
 std::vector<link_guest> list_link_guests(db::transaction& tx, const base::uuid& link_id)
 {
-    return db::read_all<link_guest>(tx.exec(select_link_guests, link_id));
+    std::vector<link_guest> out;
+    for (const auto& r : tx.exec(select_link_guests, link_id))
+        out.emplace_back(db::read<link_guest>(r)).user_id = db::get<base::uuid>(r, "user_id");
+    return out;
 }
 
 guest_link create_link(

@@ -47,6 +47,7 @@ struct link_guest
     std::optional<std::string> email{}; // nullopt: the account has none
     std::string state;                  // in, declined, removed
     base::time_point came_at{};
+    base::uuid user_id{}; // not in the API
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(link_guest, (), (guest_id, name, email, state, came_at))

@@ -44,7 +44,7 @@ constexpr db::statement select_member_counts{"telegram.count_members", R"(
 
 constexpr db::statement select_listed_members{"telegram.list_members", R"(
     select telegram_id, name, username, case when asked_at is not null then 'asked' else status end as status,
-      has_right, is_managed, is_held and is_managed as is_held, checked_at
+      has_right, is_managed, is_held and is_managed as is_held, checked_at, user_id
     from channel_members where channel_id = $1 and (asked_at is not null or status in ('inside', 'manager', 'banned'))
     order by has_right, status <> 'inside', name, telegram_id offset $2 limit $3)"};
 
@@ -82,7 +82,10 @@ std::optional<member_counts> count_members(db::transaction& tx, const base::uuid
 std::vector<listed_member> list_members(
     db::transaction& tx, const base::uuid& channel_id, int skipped, int limit)
 {
-    return db::read_all<listed_member>(tx.exec(select_listed_members, channel_id, skipped, limit));
+    std::vector<listed_member> out;
+    for (const auto& r : tx.exec(select_listed_members, channel_id, skipped, limit))
+        out.emplace_back(db::read<listed_member>(r)).user_id = db::get_optional<base::uuid>(r, "user_id");
+    return out;
 }
 
 std::optional<bool> set_auto_removal(

@@ -55,6 +55,7 @@ struct listed_member
     bool is_managed = false; // is removed when access ends
     bool is_held = false;
     std::optional<base::time_point> checked_at{};
+    std::optional<base::uuid> user_id{}; // not in the API
 };
 BOOST_DESCRIBE_STRUCT(
     listed_member, (), (telegram_id, name, username, status, has_right, is_managed, is_held, checked_at))

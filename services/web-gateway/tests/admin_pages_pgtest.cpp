@@ -566,7 +566,8 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     };
     const auto all = shows(s.support, "what=grant");
     CHECK(all.contains("admin-token (olga@example.org)"));
-    CHECK(all.contains("<td>Access granted manually</td><td>anna@example.org</td>"));
+    CHECK(all.contains("<td>Access granted manually</td><td><a href=\"/admin/students/" + s.anna +
+                       "\">anna@example.org</a></td>"));
     CHECK(all.contains("grant.grant"));
     CHECK(all.contains("anna@example.org/course/5/lesson/501"));
     CHECK(all.contains("solved it &lt;on&gt; paper"));

@@ -24,7 +24,6 @@ TEST_CASE("links, permissions, scopes, audit filters and routes of a module exis
 
     const std::pair<std::string, std::string> of_modules[] = {
         {"/admin/courses/5", "/admin/rewards/designs?course=5\">Certificate<"},
-        {"/admin/students/" + c.anna, "/admin/rewards?student=" + c.anna},
         {"/admin/courses/5/team", "right-homework"},
         {"/admin/courses/5/team", "right-refunds"},
         {"/admin/courses/5/team", "promo codes"},

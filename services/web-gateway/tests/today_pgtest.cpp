@@ -101,7 +101,7 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
     const auto page = s.boris.get("/admin");
     INFO(page.text);
     CHECK(page.contains("Today no students have been active yet, 1 is stuck</h1>"));
-    CHECK(page.contains("Anna has been stuck on “Tasks” for a week: 1 of 2 solved"));
+    CHECK(page.contains(s.anna + "\">Anna</a> has been stuck on “Tasks” for a week: 1 of 2 solved"));
     const auto help = "/admin/students/" + s.anna + "?course=5&lesson=504";
     CHECK(
         page.contains("/admin/students/" + s.anna + "?course=5&amp;lesson=504#module-51\">Help student</a>"));

@@ -15,6 +15,7 @@
 #include "storage/seller_terms.hpp"
 #include "storage/unlock_modes.hpp"
 
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/request_reader.hpp"
 
 #include <nlohmann/json.hpp>
@@ -40,9 +41,9 @@ struct order_details
     bool is_buyer_deleted = false;
     std::optional<missing_enrolment> to_enrol;
     bool is_self_employed = false; // the seller
-    bool may_refund = false;       // this and the next two: the visitor's permissions
+    bool may_refund = false;       // this and the next: the visitor's permissions
     bool may_give = false;
-    bool sees_buyer = false;
+    site::contact_links links;
 
     // What is neither refunded nor disputed; 0 for a payment that has not succeeded.
     money remaining_amount(const payment& p) const
@@ -64,9 +65,7 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     out.may_refund = has_shop_permission(who, shop, right::refunds);
     const auto sold = find_product(tx, out.order.product_id).value();
     out.may_give = can_grant_free_access(who, sold);
-    const auto helps = site::rights_of(who, right::students);
-    out.sees_buyer =
-        std::ranges::any_of(sold.contents, [&](const content& c) { return helps.can_view(c.course_id); });
+    out.links = {tx, who, {out.order.user_id}, right::sales};
     out.request = load_refund_request(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
     out.refunds = list_order_refunds(tx, order_id);
@@ -307,15 +306,14 @@ async::task<http::response> render_order_page(
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
         {"number", std::to_string(o.number)},
         {"state_word", with_test_suffix(presenter, presenter.text(order_state_label(o)), o.is_test)},
-        {"email", o.email}, {"has_left", w.is_buyer_deleted},
-        {"order_title", title_with_quantity(o.title, o.quantity)}, {"came_by", o.came_by},
-        {"is_test", o.is_test}, {"returned", format_refunded_items(presenter, o)},
+        {"has_left", w.is_buyer_deleted}, {"order_title", title_with_quantity(o.title, o.quantity)},
+        {"came_by", o.came_by}, {"is_test", o.is_test}, {"returned", format_refunded_items(presenter, o)},
         {"product_path", path_of_product_editor(o.product_id)}, {"code", o.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller},
         {"entries_path",
             std::string(sales_path) + "/entries" + seller + "&order=" + base::to_string(order_id)},
-        {"student_path", w.sees_buyer ? "/admin/students/" + base::to_string(o.user_id) : std::string()},
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
+    w.links.add_to(data, o.user_id, o.email);
     if (!w.is_buyer_deleted && !o.is_given && rights_of(who, site::right::students).can_edit_any())
         data["write_path"] = "/admin/write?student=" + base::to_string(o.user_id);
     data["total"] = o.is_given ? std::string() : format_price(presenter, o.total);

@@ -10,6 +10,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/audience.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -51,6 +52,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
     std::vector<product> products;
     const bool are_unpaid = params.state == "open" || params.state == "expired";
     nlohmann::json actions;
+    site::contact_links links;
     auto body = [&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, params.seller);
         if (shops.empty())
@@ -66,7 +68,9 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
             s.state = parse_order_state(params.state);
         s.below = params.below;
         s.limit = orders_per_page + 1;
-        return search_orders(tx, s);
+        auto out = search_orders(tx, s);
+        links = {tx, who, out, &order::user_id, right::sales};
+        return out;
     };
     auto found = co_await ctx.db.snapshot(body);
     if (shops.empty())
@@ -88,13 +92,15 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
                          (key.empty() ? "" : "&state=" + std::string(key))}});
     data["audience_actions"] = actions;
     data["are_unpaid"] = are_unpaid;
-    for (const auto& o : found)
+    for (const auto& o : found) {
         data["orders"].push_back({{"number", o.number}, {"path", path_of_order(o.order_id)},
-            {"title", title_with_quantity(o.title, o.quantity)}, {"email", o.email},
+            {"title", title_with_quantity(o.title, o.quantity)},
             {"total", o.full_price.parts == 0 ? std::string() : tr.money_text(o.total)},
             {"state_word", with_test_suffix(tr, tr.text(order_state_label(o)), o.is_test)},
             {"is_open", o.state == order_state::paid}, {"when", tr.format_time(o.created_at)},
             {"when_exactly", base::to_iso8601(o.created_at)}});
+        links.add_to(data["orders"].back(), o.user_id, o.email);
+    }
     if (more)
         data["older"] = std::string(sales_path) + "/orders" + seller + text +
                         (params.state.empty() ? "" : "&state=" + params.state) +

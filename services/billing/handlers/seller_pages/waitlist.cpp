@@ -5,6 +5,7 @@
 #include "storage/seat_inventory.hpp"
 
 #include "coursegate/site/audience.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_reader.hpp"
 
@@ -19,6 +20,7 @@ struct seller_waitlist
     std::optional<int> seats_left;
     int held = 0; // by unpaid orders and offers
     std::vector<waitlist_member> people;
+    site::contact_links links{};
 };
 
 async::task<seller_waitlist> load_seller_waitlist(
@@ -29,9 +31,11 @@ async::task<seller_waitlist> load_seller_waitlist(
         if (!found)
             throw site::not_found("Product not found.");
         load_authorized_shop(tx, who, found->seller_id);
-        return seller_waitlist{std::move(*found), available_seats(tx, product_id, {}),
+        seller_waitlist out{std::move(*found), available_seats(tx, product_id, {}),
             stock_level_of(tx, product_id).value_or(stock_level{}).held,
             list_waitlist_members(tx, product_id)};
+        out.links = {tx, who, out.people, &waitlist_member::user_id, site::right::sales};
+        return out;
     };
     co_return co_await ctx.db.snapshot(body);
 }
@@ -53,6 +57,7 @@ async::task<http::response> seller_waitlist_page(
     data["audience_actions"] = co_await ctx.db.snapshot(count);
     for (const auto& person : line.people) {
         auto row = site::json_of(person);
+        line.links.add_to(row, person.user_id, person.email);
         row["joined"] = tr.format_time(person.joined_at);
         row["has_lapsed"] = person.lapses > 0;
         if (person.offered_until)

@@ -7,6 +7,7 @@
 #include "storage/task_leases.hpp"
 #include "storage/task_statistics.hpp"
 
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -130,7 +131,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
     if (shown == list_filters.end())
         throw site::invalid("show", "List not found.");
 
-    auto body = [&](db::transaction& tx) {
+    const auto load_view = [&](db::transaction& tx) {
         const auto may = site::rights_of(who);
         task_list_view out;
         out.has_packages = !list_packages(tx, may).empty();
@@ -149,6 +150,16 @@ page_response task_list_page(const context& ctx, http::request& request, const v
             out.sections.push_back(std::move(all));
         return out;
     };
+    site::contact_links links;
+    auto body = [&](db::transaction& tx) {
+        auto out = load_view(tx);
+        std::vector<base::uuid> senders;
+        for (const auto& s : out.sections)
+            for (const auto& t : s.tasks)
+                senders.push_back(t.user_id);
+        links = {tx, who, senders, site::right::homework};
+        return out;
+    };
     const auto view = co_await ctx.db.snapshot(body);
 
     const site::page_translator tr(ctx.pages, who);
@@ -165,7 +176,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
         nlohmann::json section{{"section", tr.text(s.name)}, {"is_own", s.is_own},
             {"id", "section-" + std::to_string(data["sections"].size())}, {"tasks", nlohmann::json::array()}};
         for (const auto& t : s.tasks)
-            section["tasks"].push_back(task_row_json(tr, t));
+            links.add_to(section["tasks"].emplace_back(task_row_json(tr, t)), t.user_id);
         data["sections"].push_back(std::move(section));
         if (s.is_own)
             data["has_own"] = true;

@@ -8,6 +8,7 @@
 #include "storage/tasks.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -27,6 +28,7 @@ struct task_view
     task what;
     std::string buyer_email; // empty: the account is deleted
     std::string external_id; // the id that a legacy system's worker has given; empty: none
+    site::contact_links links;
     std::vector<past_lease> past;
     std::optional<task> earlier{}; // the task whose feedback `what` replies to
 };
@@ -71,6 +73,7 @@ page_response render_task_page(
         task_view out;
         out.what = load_visible_task(tx, site::rights_of(who), task_id);
         out.buyer_email = email_of(tx, out.what.user_id);
+        out.links = {tx, who, {out.what.user_id}, site::right::homework};
         out.external_id = external_id_of(tx, task_id);
         out.past = past_leases(tx, task_id);
         if (out.what.reply_to)
@@ -91,6 +94,7 @@ page_response render_task_page(
         {"can_cancel", next_state(t.state, task_trigger::cancelled).has_value() && can_change},
         {"has_answer", has_ended(t.state) && !t.said.empty()}, {"lines", text_lines_json(t.said)},
         {"has_past", !view.past.empty()}, {"past", nlohmann::json::array()}};
+    view.links.add_to(data, t.user_id);
     data["external_id"] = view.external_id;
     if (t.due_at && !has_ended(t.state))
         data["due"] = t.is_late(tr.now())

@@ -9,6 +9,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -47,7 +48,6 @@ struct holder_search
     std::string to_query_string(const std::string& shown) const
     {
         return "?show=" + shown + (only.search_text ? "&q=" + base::percent_encode(*only.search_text) : "") +
-               (only.user_id ? "&student=" + base::to_string(*only.user_id) : "") +
                (only.design_id ? "&design=" + base::to_string(*only.design_id) : "");
     }
 };
@@ -58,7 +58,6 @@ holder_search parse_holder_search(const http::request& request)
     holder_search out{query.text("show").value_or(""), {}};
     if (const auto text = site::validate_line(query.text("q").value_or(""), "q", 100); !text.empty())
         out.only.search_text = text;
-    out.only.user_id = query.text("student", site::validate_uuid);
     out.only.design_id = query.text("design", site::validate_uuid);
     out.only.cursor = query.text("cursor");
     query.reject_unread_fields();
@@ -88,8 +87,7 @@ nlohmann::json holder_row_data(const context& ctx, const site::page_translator& 
 {
     const texts::localizer at_holder(ctx.pages.translations(), {tr.language(), row.time_zone});
     return {{"path", admin_certificate_path(row.certificate_id)},
-        {"holder", site::name_or_email(row.name, row.email)},
-        {"holder_email", site::display_email(row.email)}, {"design_title", row.title},
+        {"holder", site::name_or_email(row.name, row.email)}, {"design_title", row.title},
         {"finished", at_holder.format_day(row.completed_at)}, {"state_words", holder_status_label(tr, row)},
         {"is_" + row.state, true}};
 }
@@ -99,6 +97,7 @@ struct holder_list
     std::vector<design> designs;
     std::vector<holder_counts> counts;
     std::vector<holder_row> rows;
+    site::contact_links links{};
 };
 
 // The designs with their counts, and the chips above the list.
@@ -120,7 +119,7 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
             sum.recent + n.recent};
     }
-    const bool is_narrowed = search.only.search_text || search.only.user_id || search.only.design_id;
+    const bool is_narrowed = search.only.search_text || search.only.design_id;
     const auto chip = [&](const std::string& show, std::string_view name, std::int64_t count) {
         if (count > 0 || show == search.show)
             out["chips"].push_back(
@@ -153,9 +152,11 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
     nlohmann::json actions;
     auto body = [&](db::transaction& tx) {
         actions = site::audience_actions(tx, who, "graduates");
-        return holder_list{list_visible_designs(tx, rights),
+        holder_list out{list_visible_designs(tx, rights),
             count_holders(tx, rights, base::now() - recent_period),
             list_holders(tx, rights, search.only, holders_per_page + 1)};
+        out.links = {tx, who, out.rows, &holder_row::user_id};
+        return out;
     };
     auto found = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
@@ -166,7 +167,8 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
         data["earlier"] =
             "/admin/rewards" + query + "&cursor=" + base::percent_encode(cursor_after(found.rows.back()));
     for (const auto& row : found.rows)
-        data["holders"].push_back(holder_row_data(ctx, tr, row));
+        found.links.add_to(data["holders"].emplace_back(holder_row_data(ctx, tr, row)), row.user_id,
+            site::name_or_email(row.name, row.email));
     data["words"] = search.only.search_text.value_or("");
     data["nobody"] = found.rows.empty();
     if (site::rights_of(who, site::right::exports).is_staff())
@@ -224,19 +226,21 @@ async::task<http::response> render_holder_details(
 {
     const auto rights = site::rights_of(who);
     certificate whole;
+    site::contact_links links;
     auto body = [&](db::transaction& tx) {
         auto out = load_visible_holder(tx, rights, id);
+        links = {tx, who, {out.user_id}};
         whole = find_certificate(tx, id).value();
         return out;
     };
     const auto row = co_await ctx.db.snapshot(body);
     const site::page_translator tr(ctx.pages, who);
     auto data = holder_row_data(ctx, tr, row);
-    data.update({{"error", error}, {"holder_name", row.name}, {"user_id", base::to_string(row.user_id)},
-        {"is_shared", row.is_shared}, {"is_refunded", whole.is_refunded()},
-        {"why", row.withdrawn_reason.value_or("")},
+    data.update({{"error", error}, {"holder_name", row.name}, {"is_shared", row.is_shared},
+        {"is_refunded", whole.is_refunded()}, {"why", row.withdrawn_reason.value_or("")},
         {"may_change",
             std::ranges::all_of(row.courses, [&](auto course) { return rights.can_edit(course); })}});
+    links.add_to(data, row.user_id, site::name_or_email("", row.email));
     if (row.withdrawn_at)
         data["withdrawn_on"] = tr.format_day(*row.withdrawn_at);
     if (whole.newest) {

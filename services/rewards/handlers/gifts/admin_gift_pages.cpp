@@ -6,6 +6,7 @@
 #include "storage/gifts/purchases.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -40,6 +41,7 @@ struct gifts_view
     planner_input planning;
     std::map<std::string, sticker_names> stickers;
     std::vector<purchase> latest;
+    site::contact_links links;
     bool is_watching = false;
 };
 
@@ -57,6 +59,12 @@ gifts_view load_gifts_view(
     out.planning = load_planner_input(tx, b, ctx.gift_stars_a_day);
     out.stickers = stickers_by_gift(tx);
     out.latest = list_purchases(tx, rights, b, std::nullopt, recent_purchases_limit);
+    std::vector<base::uuid> people;
+    for (const auto& p : out.latest)
+        people.push_back(p.user_id.value_or(base::uuid()));
+    for (const auto& o : out.planning.occasions)
+        people.push_back(o.user_id.value_or(base::uuid()));
+    out.links = {tx, who, people};
     out.is_watching = std::ranges::count(list_catalog_watchers(tx, b), who.user_id) > 0;
     return out;
 }
@@ -69,25 +77,27 @@ std::string_view purchase_status_label(const purchase& p)
     return found == states.end() ? say("Gift not sent") : found->second;
 }
 
-nlohmann::json purchase_rows(const site::page_translator& tr, const std::vector<purchase>& purchases)
+nlohmann::json purchase_rows(
+    const site::page_translator& tr, const std::vector<purchase>& purchases, const site::contact_links& links)
 {
     auto out = nlohmann::json::array();
     for (const auto& p : purchases) {
         const auto receiver = p.channel.value_or(p.name);
-        out.push_back({{"receiver", receiver.empty() ? tr.text(say("someone")) : receiver},
-            {"label", p.stars > 0 ? format_gift_label(tr, gift{p.gift_id, p.emoji, p.stars}) : ""},
+        out.push_back({{"label", p.stars > 0 ? format_gift_label(tr, gift{p.gift_id, p.emoji, p.stars}) : ""},
             {"state", tr.text(purchase_status_label(p))}, {"when", tr.format_time(p.asked_at)},
             {"is_unknown", p.state == "unknown"}, {"is_by_rule", p.rule_id.has_value()},
             {"sentence", p.reason ? translate(tr, describe_skip_reason({*p.reason})) : ""},
             {"detail", p.reason == "refused_by_telegram" ? p.detail : ""}});
+        links.add_to(out.back(), p.channel ? std::nullopt : p.user_id,
+            receiver.empty() ? tr.text(say("someone")) : receiver);
     }
     return out;
 }
 
 // The form for the gifts that the rule number `nth` would buy; null if there are none. Each checkbox names its
 // occasion, the gift and the price, so that the author agrees to exactly what the page shows.
-nlohmann::json approval_form_data(
-    const site::page_translator& tr, const planner_input& s, const dry_run& run, std::size_t nth)
+nlohmann::json approval_form_data(const site::page_translator& tr, const planner_input& s, const dry_run& run,
+    std::size_t nth, const site::contact_links& links)
 {
     const auto& r = run.rules[nth];
     nlohmann::json out;
@@ -100,10 +110,10 @@ nlohmann::json approval_form_data(
         ++n;
         stars += d.chosen_gift->stars;
         labels.insert(format_gift_label(tr, *d.chosen_gift));
-        out["ticks"].push_back({{"receiver", occasion_label(tr, o)},
-            {"label", format_gift_label(tr, *d.chosen_gift)},
+        out["ticks"].push_back({{"label", format_gift_label(tr, *d.chosen_gift)},
             {"input",
                 "for-" + o.id + "_" + d.chosen_gift->gift_id + "_" + std::to_string(d.chosen_gift->stars)}});
+        links.add_to(out["ticks"].back(), o.user_id, occasion_label(tr, o));
     }
     if (n == 0)
         return out;
@@ -149,17 +159,19 @@ void add_gift_plan_data(
     data["limit"] = tr.number(s.snapshot.stars_a_day);
     data["reserve"] = s.snapshot.reserve > 0 ? tr.number(s.snapshot.reserve) : "";
     for (std::size_t nth = 0; nth < run.rules.size(); ++nth)
-        if (auto offer = approval_form_data(tr, s, run, nth); run.rules[nth].asks_first && !offer.is_null()) {
+        if (auto offer = approval_form_data(tr, s, run, nth, v.links);
+            run.rules[nth].asks_first && !offer.is_null())
+        {
             offer["is_first"] = !data.contains("offers");
             offer["nth"] = nth;
             data["offers"].push_back(std::move(offer));
         }
-    data["reasons"] = skip_reasons_data(tr, s, run, run.rules.size() - 1);
+    data["reasons"] = skip_reasons_data(tr, s, run, run.rules.size() - 1, v.links);
     data["has_reasons"] = !data["reasons"].empty();
     data["has_strangers"] = std::ranges::any_of(
         run.decisions, [](const decision& d) { return d.why_not == reason{"never_met"}; });
     data["nobody_waits"] = !data.contains("offers") && data["reasons"].empty();
-    data["purchases"] = purchase_rows(tr, v.latest);
+    data["purchases"] = purchase_rows(tr, v.latest, v.links);
     data["has_purchases"] = !v.latest.empty();
     data["catalogue"] = catalog_rows(tr, v, run.rules.back());
     data["has_catalogue"] = !s.snapshot.catalog.empty();
@@ -263,9 +275,11 @@ page_response gift_history_page(const context& ctx, http::request& request, cons
     query.reject_unread_fields();
     std::vector<purchase> purchases;
     std::vector<catalog_change> sightings;
+    site::contact_links links;
     auto body = [&](db::transaction& tx) {
         auto b = load_own_bot(tx, site::rights_of(who), name);
         purchases = list_purchases(tx, site::rights_of(who), b, before, history_page_size + 1);
+        links = {tx, who, purchases, &purchase::user_id};
         sightings = list_catalog_changes(tx, b, std::nullopt, history_page_size);
         return b;
     };
@@ -275,7 +289,7 @@ page_response gift_history_page(const context& ctx, http::request& request, cons
     if (site::drop_extra_row(purchases, history_page_size))
         data["earlier"] = "/admin/gifts/history?bot=" + base::percent_encode(b.name) +
                           "&cursor=" + site::cursor_after(purchases.back().purchase_id);
-    data["purchases"] = purchase_rows(tr, purchases);
+    data["purchases"] = purchase_rows(tr, purchases, links);
     for (const auto& s : sightings)
         data["sightings"].push_back(
             {{"when", tr.format_time(s.seen_at)}, {"label", format_gift_label(tr, s)}, {"is_new", s.is_new},

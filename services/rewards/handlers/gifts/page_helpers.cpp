@@ -70,8 +70,8 @@ std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& 
                      : translate(tr, describe_skip_reason({"balance_unknown"}));
 }
 
-nlohmann::json skip_reasons_data(
-    const texts::localizer& tr, const planner_input& s, const dry_run& run, std::size_t nth)
+nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& s, const dry_run& run,
+    std::size_t nth, const site::contact_links& links)
 {
     constexpr std::size_t max_names = 20;
     std::map<std::string, std::vector<const occasion*>> by_sentence;
@@ -84,12 +84,12 @@ nlohmann::json skip_reasons_data(
     }
     auto out = nlohmann::json::array();
     for (const auto& [sentence, occasions] : by_sentence) {
-        std::string names;
+        auto& one = out.emplace_back(nlohmann::json{{"sentence", sentence}});
         for (std::size_t i = 0; i < std::min(occasions.size(), max_names); ++i)
-            names += (i > 0 ? ", " : "") + occasion_label(tr, *occasions[i]);
+            links.add_to(one["names"].emplace_back(nlohmann::json{{"is_first_name", i == 0}}),
+                occasions[i]->user_id, occasion_label(tr, *occasions[i]));
         if (occasions.size() > max_names)
-            names += ", … (" + tr.number(std::ssize(occasions)) + ")";
-        out.push_back({{"names", names}, {"sentence", sentence}});
+            one["count"] = tr.number(std::ssize(occasions));
     }
     return out;
 }

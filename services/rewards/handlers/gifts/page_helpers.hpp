@@ -5,6 +5,7 @@
 #include "handlers/context.hpp"
 #include "storage/gifts/bot_spending_access.hpp"
 
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_translator.hpp"
 
 #include <nlohmann/json.hpp>
@@ -34,7 +35,7 @@ std::string occasion_label(const texts::localizer& tr, const occasion& o);
 std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& w);
 
 // For the part gift_skip_reasons: the occasions that get nothing from the rule number `nth` of `run`, by reason.
-nlohmann::json skip_reasons_data(
-    const texts::localizer& tr, const planner_input& s, const dry_run& run, std::size_t nth);
+nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& s, const dry_run& run,
+    std::size_t nth, const site::contact_links& links);
 
 } // namespace coursegate::rewards::gifts

@@ -104,6 +104,7 @@ struct rule_view
     rule shown;
     std::optional<backtest> past; // of `shown`; nullopt if the form has a validation error
     std::vector<site::course_title> courses;
+    site::contact_links links;
 };
 
 rule_view load_rule_view(
@@ -113,6 +114,7 @@ rule_view load_rule_view(
     out.for_bot = asked.bot_name ? load_own_bot(tx, site::rights_of(who), asked.bot_name)
                                  : load_own_rule(tx, site::rights_of(who), asked.rule_id).first;
     out.planning = load_planner_input(tx, out.for_bot, ctx.gift_stars_a_day);
+    out.links = {tx, who, out.planning.occasions, &occasion::user_id};
     out.courses = site::course_titles(tx, out.for_bot.courses);
     for (const auto& r : out.planning.rules)
         if (r.rule_id == asked.rule_id)
@@ -142,12 +144,12 @@ nlohmann::json backtest_result_data(const site::page_translator& tr, const rule&
     return out;
 }
 
-void add_saved_rule_data(
-    nlohmann::json& data, const site::page_translator& tr, const planner_input& s, const rule& r)
+void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, const planner_input& s,
+    const rule& r, const site::contact_links& links)
 {
     const dry_run run(s);
     const auto nth = std::ranges::find(run.rules, r.rule_id, &rule::rule_id) - run.rules.begin();
-    data["reasons"] = skip_reasons_data(tr, s, run, static_cast<std::size_t>(nth));
+    data["reasons"] = skip_reasons_data(tr, s, run, static_cast<std::size_t>(nth), links);
     data["has_reasons"] = !data["reasons"].empty();
     data["heading"] = format_gift_label(tr, r, s.snapshot.catalog);
     data["saved"] = {{"state", rule_status_text(tr, r)}, {"version", r.version},
@@ -183,7 +185,7 @@ page_response render_rule_page(const context& ctx, const visitor& who, rule_requ
     if (v.past)
         data["past"] = backtest_result_data(tr, v.shown, *v.past);
     if (v.saved)
-        add_saved_rule_data(data, tr, v.planning, *v.saved);
+        add_saved_rule_data(data, tr, v.planning, *v.saved, v.links);
     co_return render_admin_page(ctx, who, "gift_rule", std::move(data));
 }
 

@@ -5,6 +5,7 @@
 
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/free_access.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -76,13 +77,22 @@ member_counts load_visible_member_counts(
     return *found;
 }
 
-nlohmann::json members_json(
-    db::transaction& tx, const site::visitor& who, const base::uuid& id, int skipped, int limit)
+nlohmann::json members_json(db::transaction& tx, const site::visitor& who, const base::uuid& id, int skipped,
+    int limit, bool with_links = false)
 {
     auto out = site::json_of(load_visible_member_counts(tx, who, id));
-    const auto shape = [](const listed_member& m) { return site::json_of(m); };
+    const auto members = list_members(tx, id, skipped, limit + 1);
+    const auto links =
+        with_links ? site::contact_links(tx, who, members, &listed_member::user_id, site::right::sales)
+                   : site::contact_links();
+    const auto shape = [&](const listed_member& m) {
+        auto one = site::json_of(m);
+        if (with_links)
+            links.add_to(one, m.user_id, m.name.empty() ? std::to_string(m.telegram_id) : m.name);
+        return one;
+    };
     const auto next = [&](const listed_member&) { return std::to_string(skipped + limit); };
-    out.update(site::list_response("members", list_members(tx, id, skipped, limit + 1), limit, shape, next));
+    out.update(site::list_response("members", members, limit, shape, next));
     return out;
 }
 
@@ -94,7 +104,7 @@ async::task<http::response> members_page(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     const auto read = [&](db::transaction& tx) {
-        auto out = members_json(tx, who, id, skipped, members_per_page);
+        auto out = members_json(tx, who, id, skipped, members_per_page, true);
         out["audience_actions"] = site::audience_actions(tx, who, "channel_members:" + base::to_string(id));
         return out;
     };

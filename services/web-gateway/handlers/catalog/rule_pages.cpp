@@ -11,6 +11,7 @@
 #include "storage/catalog/rule_impact.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -173,8 +174,8 @@ std::size_t visible_names_limit(const visitor& who, std::int64_t course_id)
     return rights_of(who, right::students).can_view(course_id) ? max_listed_people : 0;
 }
 
-http::response render_rule_impact(
-    gateway& g, const visitor& who, const rules_view& v, const rule_input& entered, const rule_impact& gains)
+http::response render_rule_impact(gateway& g, const visitor& who, const rules_view& v,
+    const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, v.course, "rules", who);
@@ -205,8 +206,10 @@ http::response render_rule_impact(
     data["people"] = nlohmann::json::array();
     for (const auto& p : gains.people) {
         nlohmann::json one;
-        one["email"] = display_email(p.email);
-        one["student"] = is_placeholder_email(p.email) ? name_or_email(p.name, p.email) : p.name;
+        const auto name =
+            links.path(p.user_id).empty() ? std::string() : p.name; // a gift that is not accepted
+        links.add_to(one, p.user_id, name_or_email(name, p.email));
+        one["email"] = name.empty() ? std::string() : display_email(p.email);
         std::string lessons;
         for (const auto id : p.lessons)
             lessons += (lessons.empty() ? "" : ", ") + title_of(v.media, id);
@@ -290,14 +293,16 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
         const bool names_everybody = rights_of(who).sees_all;
         rules_view v;
         rule_impact gains;
+        site::contact_links links;
         auto body = [&](db::transaction& tx) {
             v = load_rules_view(tx, id);
             const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
             gains = compute_rule_impact(
                 tx, v.course, v.media, v.rules, after, names_everybody, visible_names_limit(who, id));
+            links = {tx, who, gains.people, &affected_person::user_id};
         };
         co_await g.db.snapshot(body);
-        co_return render_rule_impact(g, who, v, entered, gains);
+        co_return render_rule_impact(g, who, v, entered, gains, links);
     }
     if (!wrong) {
         auto by = who.as_actor(request);

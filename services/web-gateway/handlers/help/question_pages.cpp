@@ -5,6 +5,7 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/help/faq.hpp"
 
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -20,15 +21,15 @@ namespace {
 constexpr std::string_view questions_path = "/admin/questions";
 constexpr int questions_per_page = 20;
 
-nlohmann::json question_data(const page_translator& tr, const visitor& who, const question_thread& q)
+nlohmann::json question_data(
+    const page_translator& tr, const visitor& who, const question_thread& q, const site::contact_links& links)
 {
     auto out = conversation_data(tr, q);
     out["once"] = base::to_string(base::new_uuid());
     out["may_answer"] = may_answer(rights_of(who), q);
     out["may_list"] = rights_of(who, right::course).can_edit(q.course_id.value_or(0)) &&
                       std::ranges::any_of(q.messages, &question_message::is_answer);
-    if (q.is_student || rights_of(who).sees_all)
-        out["student_path"] = student_page_path(q.user_id);
+    links.add_to(out, q.user_id, q.asker);
     return out;
 }
 
@@ -36,9 +37,14 @@ async::task<http::response> render_question(
     gateway& g, const http::request& request, const visitor& who, std::string text, std::string error)
 {
     const auto id = path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) { return question_for_staff(tx, rights_of(who), id); };
+    site::contact_links links;
+    auto body = [&](db::transaction& tx) {
+        auto out = question_for_staff(tx, rights_of(who), id);
+        links = {tx, who, {out.user_id}};
+        return out;
+    };
     const auto q = co_await g.db.snapshot(body);
-    auto data = question_data(page_translator(g.pages, who), who, q);
+    auto data = question_data(page_translator(g.pages, who), who, q, links);
     data.update({{"text", text}, {"error", error}, {"is_first", true}});
     co_return render_admin_page(
         g, who, questions_path, "question", std::move(data), error.empty() ? 200 : 422);
@@ -53,11 +59,14 @@ async::task<http::response> questions_page(gateway& g, http::request& request, c
     const auto skipped = query.offset();
     const auto may = rights_of(who);
     std::optional<question_thread> just_answered;
+    site::contact_links links;
     auto body = [&](db::transaction& tx) {
         if (answered)
             just_answered = question_for_staff(tx, may, *answered);
-        return find_questions(
+        auto out = find_questions(
             tx, {.courses = may.viewable_courses(), .limit = questions_per_page + 1, .skipped = skipped});
+        links = {tx, who, out, &question_thread::user_id};
+        return out;
     };
     auto found = co_await g.db.snapshot(body);
     const page_translator tr(g.pages, who);
@@ -66,13 +75,13 @@ async::task<http::response> questions_page(gateway& g, http::request& request, c
         data["next"] = skipped + questions_per_page;
     for (const auto& q : found) {
         auto& list = data[q.waits_since ? "waiting" : "earlier"];
-        list.push_back(question_data(tr, who, q));
+        list.push_back(question_data(tr, who, q, links));
         list.back()["is_first"] = list.size() == 1;
     }
     data["none_waits"] = skipped == 0 && (found.empty() || !found.front().waits_since);
     data["has_earlier"] = !found.empty() && !found.back().waits_since;
     if (just_answered)
-        data["answered"] = question_data(tr, who, *just_answered);
+        data["answered"] = question_data(tr, who, *just_answered, links);
     co_return render_admin_page(g, who, questions_path, "questions", std::move(data));
 }
 

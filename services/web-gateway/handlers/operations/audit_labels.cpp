@@ -63,6 +63,8 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"grant.undo", say("Action undone")},
     {"student_end.set", say("Access expiry date set")},
     {"student_end.remove", say("Access expiry date removed")},
+    {"contact_note.add", say("Note added")},
+    {"contact_note.delete", say("Note deleted")},
     {"devices.give", say("Device limit increased")},
     {"buyer.take_over", say("Access imported from Boomstream")},
     {"user.delete", say("Account deleted")},

@@ -10,6 +10,7 @@
 #include "storage/operations/audit_search.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -145,9 +146,13 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     const page_translator tr(g.pages, who);
     const auto may = rights_of(who);
     std::vector<course> courses;
+    site::contact_links actors, targets;
     auto body = [&](db::transaction& tx) {
         courses = list_visible_courses(tx, may);
-        return find_audit_rows(tx, params.filter, params.before, rows_per_page + 1);
+        auto out = find_audit_rows(tx, params.filter, params.before, rows_per_page + 1);
+        actors = {tx, who, out, &audit_row::who_id};
+        targets = {tx, who, out, &audit_row::target_id};
+        return out;
     };
     const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
     auto rows = co_await g.db.snapshot(body);
@@ -162,13 +167,14 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     data["rows"] = nlohmann::json::array();
     for (const auto& r : rows) {
         data["rows"].push_back({{"when", tr.format_time(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"person", slices::find_slice_by_source("/" + r.who) ? tr.text(say("System")) : actor_label(r)},
-            {"what", audit_action_label(tr, r.what)}, {"target", target_label(r, courses)},
-            {"why", audit_reason_text(tr, r.why.value_or(""))}, {"deed", r.what},
-            {"exact_target", target_with_email(r)}, {"address", r.address.value_or("")},
+            {"what", audit_action_label(tr, r.what)}, {"why", audit_reason_text(tr, r.why.value_or(""))},
+            {"deed", r.what}, {"exact_target", target_with_email(r)}, {"address", r.address.value_or("")},
             {"request_id", r.request_id}, {"before", pretty_json(r.before)}, {"after", pretty_json(r.after)},
             {"daemon", r.daemon.value_or("")},
             {"received", r.received_at ? tr.format_time(*r.received_at) : ""}});
+        actors.add_to(data["rows"].back()["actor"], r.who_id,
+            slices::find_slice_by_source("/" + r.who) ? tr.text(say("System")) : actor_label(r));
+        targets.add_to(data["rows"].back()["target"], r.target_id, target_label(r, courses));
     }
     data["none"] = rows.empty();
     data["of_an_author"] = params.filter.visible_courses.has_value();

@@ -16,6 +16,7 @@
 #include "storage/work_requests.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -145,7 +146,8 @@ bool may_open_problem_page(const visitor& who, const staff_problem& f)
     return !f.course_id || rights_of(who, needed).can_view(*f.course_id);
 }
 
-nlohmann::json problem_json(const page_translator& tr, const staff_problem& f, const visitor& who)
+nlohmann::json problem_json(
+    const page_translator& tr, const staff_problem& f, const visitor& who, const site::contact_links& links)
 {
     const auto may = rights_of(who);
     nlohmann::json one;
@@ -158,7 +160,7 @@ nlohmann::json problem_json(const page_translator& tr, const staff_problem& f, c
         f.since ? tr.text(say("Since {when}."), {{"when", tr.format_time(*f.since)}}) : std::string();
     one["path"] = problem_page_path(f);
     if (f.user_id)
-        one["student"] = name_or_email("", f.email);
+        links.add_to(one, f.user_id, name_or_email("", f.email));
     else if (may_open_problem_page(who, f))
         one["way"] = tr.text(f.kind->link);
     if (f.kind->name == "devices" && may.can_repair(*f.course_id))
@@ -259,6 +261,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
 {
     const auto may = rights_of(who);
     health_view found;
+    site::contact_links links;
     nlohmann::json data;
     const page_translator tr(g.pages, who);
     const auto hours = hours_of_today(tr.now(), tr.seen_by);
@@ -268,6 +271,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
         found = {list_visible_courses(tx, may), list_staff_problems(tx, may, max_shown),
             failures_by_cause(tx, may.viewable_courses(), 0, max_shown),
             recent_boomstream_audits(tx, may.viewable_courses())};
+        links = {tx, who, found.problems, &staff_problem::user_id};
         data["writes"] = write_pause_json(tx, tr, may);
         data["lacks_mail"] = is_mail_server_missing(tx);
         data["absent_daemons"] = nlohmann::json::array();
@@ -280,7 +284,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     data["speed"] = unlock_latency_json(g.pages, tr.seen_by, times, hours);
     data["needs"] = nlohmann::json::array();
     for (const auto& f : found.problems)
-        data["needs"].push_back(problem_json(tr, f, who));
+        data["needs"].push_back(problem_json(tr, f, who, links));
     data["some_needed"] = !found.problems.empty();
     data["failures"] = nlohmann::json::array();
     for (const auto& f : found.failures)
@@ -317,7 +321,12 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     cause.reason = query.text("reason").value_or("");
     query.reject_unread_fields();
     require_can_view(who, cause.course_id);
-    auto body = [&](db::transaction& tx) { return list_failed_grants(tx, cause, max_shown + 1); };
+    site::contact_links links;
+    auto body = [&](db::transaction& tx) {
+        auto out = list_failed_grants(tx, cause, max_shown + 1);
+        links = {tx, who, out, &failed_grant::user_id};
+        return out;
+    };
     auto found = co_await g.db.transact(body);
     const page_translator tr(g.pages, who);
     nlohmann::json data;
@@ -326,11 +335,14 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     data["reason"] = failure_reason_text(tr, cause.reason);
     data["rows"] = nlohmann::json::array();
     for (const auto& f : found) {
-        data["rows"].push_back({{"email", display_email(f.email)},
-            {"student", is_placeholder_email(f.email) ? name_or_email(f.name, f.email) : f.name},
-            {"lesson", f.lesson_title.empty() ? std::to_string(f.lesson_id) : f.lesson_title},
-            {"attempts", f.attempts}, {"since", tr.format_time(f.since)},
-            {"next", next_retry_text(tr, cause.needs_action, f.next_try_at)}});
+        data["rows"].push_back(
+            {{"lesson", f.lesson_title.empty() ? std::to_string(f.lesson_id) : f.lesson_title},
+                {"attempts", f.attempts}, {"since", tr.format_time(f.since)},
+                {"next", next_retry_text(tr, cause.needs_action, f.next_try_at)}});
+        const auto name =
+            links.path(f.user_id).empty() ? std::string() : f.name; // a gift that is not accepted
+        links.add_to(data["rows"].back(), f.user_id, name_or_email(name, f.email));
+        data["rows"].back()["email"] = name.empty() ? std::string() : display_email(f.email);
     }
     data["none"] = found.empty();
     data["may_retry"] = !found.empty() && rights_of(who).can_repair(cause.course_id);

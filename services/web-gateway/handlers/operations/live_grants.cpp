@@ -17,6 +17,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/sse.hpp"
+#include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -136,11 +137,12 @@ class grant_table_builder : public page_translator
 public:
     grant_table_builder(const pages& p, reader r) : page_translator(p, std::move(r)), pages_(p) {}
 
-    nlohmann::json rows_json(const std::vector<live_grant>& grants, base::time_point now) const
+    nlohmann::json rows_json(
+        const std::vector<live_grant>& grants, const site::contact_links& links, base::time_point now) const
     {
         auto out = nlohmann::json::array();
         for (const auto& g : grants)
-            out.push_back(row_json(g, now));
+            out.push_back(row_json(g, links, now));
         return out;
     }
 
@@ -152,19 +154,17 @@ private:
         return a && b ? format_duration(*b - *a, pages_, seen_by) : std::string();
     }
 
-    nlohmann::json row_json(const live_grant& g, base::time_point now) const
+    nlohmann::json row_json(const live_grant& g, const site::contact_links& links, base::time_point now) const
     {
         nlohmann::json out;
         out["grant_id"] = base::to_string(g.grant_id);
         const auto changed = g.changed_at ? g.changed_at : g.confirmed_at ? g.confirmed_at : g.wanted_at;
         out["when"] = changed ? pages_.format_time(*changed, now, seen_by) : std::string();
         out["when_exactly"] = changed ? base::to_iso8601(*changed) : std::string();
-        out["student_path"] =
-            g.email.empty()
-                ? std::string()
-                : std::string(section) + "?student=" + base::percent_encode(name_or_email("", g.email));
-        out["student"] = name_or_email(g.name, g.email);
-        out["email"] = g.name.empty() ? std::string() : display_email(g.email);
+        const auto name =
+            links.path(g.user_id).empty() ? std::string() : g.name; // a gift that is not accepted
+        links.add_to(out, g.user_id, name_or_email(name, g.email));
+        out["email"] = name.empty() ? std::string() : display_email(g.email);
         out["lesson"] = g.lesson_title.empty() ? std::to_string(g.lesson_id) : g.lesson_title;
         out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
         const auto* state = find_label(states, g.state);
@@ -208,17 +208,19 @@ struct grants_view
 {
     std::vector<course> courses; // those that the reader sees
     std::vector<live_grant> grants;
+    site::contact_links links;
     std::vector<latency_percentiles> times;
     std::string cursor; // the event log's cursor at the same moment
 };
 
-grants_view load_grants_view(db::transaction& tx, const staff_rights& may, const grant_list_params& w,
+grants_view load_grants_view(db::transaction& tx, const visitor& who, const grant_list_params& w,
     const std::vector<base::time_point>& hours)
 {
     grants_view out;
     out.cursor = to_string(feed_end_cursor(tx));
-    out.courses = list_visible_courses(tx, may);
+    out.courses = list_visible_courses(tx, rights_of(who));
     out.grants = find_grants(tx, w.filter, w.before, rows_per_page + 1);
+    out.links = {tx, who, out.grants, &live_grant::user_id};
     out.times = load_unlock_latency(tx, w.filter, hours);
     return out;
 }
@@ -260,8 +262,9 @@ affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
 class grant_row_formatter final : public feed_formatter
 {
 public:
-    grant_row_formatter(gateway& g, std::string token_hash, grant_list_params w, reader r)
-        : g_(g), token_hash_(std::move(token_hash)), params_(std::move(w)), builder_(g.pages, std::move(r))
+    grant_row_formatter(gateway& g, std::string token_hash, grant_list_params w, const visitor& who)
+        : g_(g), token_hash_(std::move(token_hash)), params_(std::move(w)), who_(who),
+          builder_(g.pages, reader_of(who))
     {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>& items) override
@@ -272,6 +275,7 @@ public:
         const bool with_times = clock - latency_sent_at_ >= latency_update_interval;
         const auto hours = hours_of_today(now, builder_.seen_by);
         std::vector<live_grant> grants;
+        site::contact_links links;
         std::vector<latency_percentiles> times;
         auto body = [&](db::transaction& tx) {
             const auto session = find_session(tx, token_hash_);
@@ -283,6 +287,7 @@ public:
             if (!may.is_staff() || (filter.course_id && !may.can_view(*filter.course_id)))
                 return false;
             grants = find_affected_grants(tx, filter, which);
+            links = {tx, who_, grants, &live_grant::user_id};
             times = with_times ? load_unlock_latency(tx, filter, hours) : std::vector<latency_percentiles>();
             return true;
         };
@@ -298,7 +303,7 @@ public:
                     unlock_latency_json(g_.pages, builder_.seen_by, times, hours), builder_.seen_by));
         }
         if (!grants.empty() || !which.ids.empty())
-            out += format_event(id, "grants", changed_rows_payload(which, grants, now));
+            out += format_event(id, "grants", changed_rows_payload(which, grants, links, now));
         co_return out;
     }
 
@@ -313,11 +318,11 @@ private:
     }
 
     // The rows as HTML, and the ids of the grants that no longer match the filter.
-    std::string changed_rows_payload(
-        const affected_grants& which, const std::vector<live_grant>& grants, base::time_point now) const
+    std::string changed_rows_payload(const affected_grants& which, const std::vector<live_grant>& grants,
+        const site::contact_links& links, base::time_point now) const
     {
         nlohmann::json data;
-        data["rows"] = builder_.rows_json(grants, now);
+        data["rows"] = builder_.rows_json(grants, links, now);
         nlohmann::json out;
         out["html"] = g_.pages.render_partial("grant_rows", data, builder_.seen_by);
         out["gone"] = nlohmann::json::array();
@@ -331,6 +336,7 @@ private:
     gateway& g_;
     std::string token_hash_;
     grant_list_params params_;
+    visitor who_; // as when the stream began
     grant_table_builder builder_;
     std::chrono::steady_clock::time_point latency_sent_at_ = std::chrono::steady_clock::now();
 };
@@ -344,7 +350,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     const grant_table_builder builder(g.pages, reader_of(who));
     const auto hours = hours_of_today(now, builder.seen_by);
     const auto may = rights_of(who);
-    auto body = [&](db::transaction& tx) { return load_grants_view(tx, may, params, hours); };
+    auto body = [&](db::transaction& tx) { return load_grants_view(tx, who, params, hours); };
     const auto searcher = params.filter.student ? base::to_string(who.user_id) : std::string();
     const auto alone = co_await g.user_limits.acquire_heavy_slot(searcher);
     auto found = co_await g.db.snapshot(body);
@@ -353,7 +359,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
         found.grants.pop_back();
 
     auto data = unlock_latency_json(g.pages, builder.seen_by, found.times, hours);
-    data["rows"] = builder.rows_json(found.grants, now);
+    data["rows"] = builder.rows_json(found.grants, found.links, now);
     data["none"] = found.grants.empty();
     data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site
     data["courses"] = course_filter_options(found.courses, params.filter.course_id);
@@ -402,10 +408,9 @@ async::task<http::response> live_grants_stream(gateway& g, http::request& reques
 
     auto out = sse_response();
     const auto token = session_token_of(request);
-    out.stream = [&g, params, filter, from = *from, seen_by = reader_of(who),
-                     token_hash = base::sha256(token.value_or("")),
+    out.stream = [&g, params, filter, from = *from, who, token_hash = base::sha256(token.value_or("")),
                      log = request.log](http::stream_writer& to) -> async::task<void> {
-        grant_row_formatter formatter(g, token_hash, params, seen_by);
+        grant_row_formatter formatter(g, token_hash, params, who);
         co_await follow_feed(g, to, filter, from, formatter, batch_window, log);
     };
     co_return out;

@@ -148,6 +148,7 @@ struct agenda_writer
                         {"passed", std::to_string(s.steps_passed)},
                         {"total", std::to_string(s.steps_total)}}),
                 tr.text(say("Last seen on Stepik {when}"), {{"when", tr.time_ago(s.last_viewed)}}), {}};
+            one.contact = {name_or_email(s.name, s.email), student_page_path(s.user_id)};
             one.actions.push_back({tr.text(say("Help student")),
                 student_page_path(s.user_id) + "?course=" + std::to_string(s.course_id) +
                     "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id)});

@@ -28,6 +28,7 @@ struct agenda_line
     bool is_news = false; // something has happened, and nothing waits
     std::string cause{};  // of a problem, often in the provider's words; may be empty
     std::string advice{}; // the remedy of a problem
+    action contact{};     // a name in `sentence`, and that contact's page; may be empty
 };
 
 struct agenda

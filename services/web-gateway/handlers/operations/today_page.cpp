@@ -61,6 +61,17 @@ std::string_view video_state_label(const std::string& state)
     return state == "wanted" || state == "asked" ? say("unlocking video") : std::string_view();
 }
 
+// Splits the sentence around the name that it links.
+nlohmann::json linked_line_json(const agenda_line& line)
+{
+    auto out = agenda_line_json(line);
+    const auto& [name, path] = line.contact;
+    if (const auto at = line.sentence.find(name); !name.empty() && at != std::string::npos)
+        out.update({{"sentence", line.sentence.substr(0, at)}, {"contact_name", name}, {"contact_path", path},
+            {"after_name", line.sentence.substr(at + name.size())}});
+    return out;
+}
+
 nlohmann::json recent_passes_json(const page_translator& tr, const today_view& m)
 {
     auto out = nlohmann::json::array();
@@ -171,7 +182,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
         }
     }
     for (const auto& line : m.agenda.lines)
-        data[line.is_news ? "news" : "needs"].push_back(agenda_line_json(line));
+        data[line.is_news ? "news" : "needs"].push_back(linked_line_json(line));
     data["has_news"] = data.contains("news");
     data["nothing_needed"] = !data.contains("needs");
     data["sees_students"] = !m.agenda.courses.empty();

@@ -5,6 +5,7 @@
 #include "handlers/catalog/credential_checks.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
+#include "handlers/people/contact_sections.hpp"
 #include "handlers/people/lesson_access_confirmation.hpp"
 #include "handlers/people/lesson_grid.hpp"
 #include "handlers/people/student_account_permissions.hpp"
@@ -12,20 +13,16 @@
 #include "handlers/people/timeline_labels.hpp"
 #include "handlers/people/undo_lesson_access.hpp"
 #include "handlers/sign_in/telegram_account_linking.hpp"
-#include "handlers/student/dashboard.hpp"
-#include "handlers/student/dashboard_html.hpp"
-#include "handlers/student/lesson.hpp"
 #include "storage/access_grants.hpp"
 #include "storage/accounts/roles.hpp"
 #include "storage/accounts/users.hpp"
-#include "storage/audit_log.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/people/contact_activity.hpp"
 #include "storage/people/lesson_access_batches.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -110,6 +107,11 @@ struct lesson_selection
 struct student_page_data
 {
     student_record student;
+    std::vector<activity_section> activity;
+    bool is_summary =
+        false; // the reader lacks the permission `students` for this person: nothing below is loaded
+    std::vector<contact_note> notes;
+    std::vector<site::course_title> note_courses;
     student_snapshot view;
     std::vector<role_assignment> roles;
     std::vector<course> all_courses; // that the reader sees; only for a person with a role
@@ -122,11 +124,38 @@ struct student_page_data
     std::vector<course> searched; // courses whose keys may be used to search Stepik for this student
 };
 
+// A member without the permission `students` sees the contacts who are on that member's own lists, such as Orders, and
+// only their name and email.
+student_record require_listed_contact(db::transaction& tx, const visitor& who, const base::uuid& id,
+    const std::vector<activity_section>& activity)
+{
+    student_scope scope;
+    for (const auto& one : activity) {
+        scope.creator = who.name();
+        std::ranges::copy(rights_of(who, one.kind.needs).own, std::back_inserter(scope.courses));
+    }
+    const auto found = require_student(tx, scope, id).user;
+    student_record out;
+    out.user.email = found.email;
+    out.user.first_name = found.first_name;
+    out.user.last_name = found.last_name;
+    return out;
+}
+
 student_page_data load_student_page_data(
     db::transaction& tx, const visitor& who, const base::uuid& id, const lesson_selection& asked)
 {
     student_page_data out;
-    out.student = require_visible_student(tx, who, id);
+    out.activity = load_contact_activity(tx, who, id);
+    const auto student = rights_of(who).is_staff()
+                             ? find_student_in_scope(tx, scope_of(staff_member_of(who)), id)
+                             : std::nullopt;
+    out.is_summary = !student;
+    out.student = student ? *student : require_listed_contact(tx, who, id, out.activity);
+    if (out.is_summary)
+        return out;
+    out.notes = list_contact_notes(tx, rights_of(who), id);
+    out.note_courses = courses_for_note(tx, rights_of(who), id);
     out.view = load_scoped_student_view(tx, rights_of(who), id);
     out.selected = load_selected_lesson(out.view, asked.course_id, asked.lesson_id);
     if (out.selected && out.view.student.stepik_user_id)
@@ -139,7 +168,7 @@ student_page_data load_student_page_data(
     out.can_restore_access = may_restore_access_with(tx, who, right::sign_in_links, id);
     out.may_merge = may_restore_access_with(tx, who, right::owner, id);
     out.timeline =
-        load_student_timeline(tx, scope_of(staff_member_of(who)), out.student, {}, timeline_length);
+        load_student_timeline(tx, scope_of(staff_member_of(who)), out.student, {}, timeline_length, false);
     out.decisions = load_manual_decisions(tx, id);
     out.undoable = undoable_batches_for_user(tx, id);
     std::erase_if(
@@ -210,11 +239,20 @@ async::task<http::response> render_student_page(
     const auto about = co_await g.db.snapshot(body);
     const auto& u = about.student.user;
     const page_translator tr(g.pages, who);
-    nlohmann::json data;
+    auto data = contact_activity_json(tr, about.activity);
+    data["student"] = full_name(u);
+    data["contacts"] = student_contact_links_json(tr, about.student);
+    if (about.is_summary)
+        co_return render_admin_page(g, who, section, "contact_summary", std::move(data));
+    data.update(contact_notes_json(tr, rights_of(who), about.notes, about.note_courses));
+    const bool has_courses = !about.view.courses.empty();
+    data["has_courses"] = has_courses;
+    data["has_timeline"] = has_courses || !about.timeline.empty();
+    data["is_blank"] = !has_courses && about.activity.empty();
+    data["shows_stepik"] = about.student.is_own && (has_courses || u.entered_stepik_id());
     data["error"] = feedback.error;
     data["done"] = feedback.done;
     data["id"] = base::to_string(id);
-    data["student"] = full_name(u);
     data["email"] = display_email(u.email);
     data["first_name"] = u.first_name;
     data["last_name"] = u.last_name;
@@ -229,7 +267,6 @@ async::task<http::response> render_student_page(
         has_bot(g) && !about.student.has_linked_telegram && may_edit_sign_in_methods(who, about.student);
     data["locale"] = u.locale;
     data["since"] = tr.format_day(u.created_at);
-    data["contacts"] = student_contact_links_json(tr, about.student);
     data["follows"] = live_refresh_path(id, about.selected);
     std::string roles;
     data["held_roles"] = nlohmann::json::array();
@@ -325,7 +362,35 @@ async::task<http::response> student_page(gateway& g, http::request& request, con
             *done == "undone" ? say("The change was undone.")
                               : say("Done. The result will appear in the timeline in a few seconds."));
     query.reject_unread_fields();
-    co_return co_await render_student_page(g, who, id, feedback);
+    auto reader = who;
+    reader.route_needs = right::students; // the route admits any member, for the summary
+    co_return co_await render_student_page(g, reader, id, feedback);
+}
+
+// One transaction. The note's ID comes with the form, so a form that is sent again adds no second note.
+async::task<http::response> add_note_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    auto f = submitted_form(request, form::signed_in_limits);
+    const contact_note note{validate_uuid(f.text("once"), "once"), f.id("course"), f.text("text")};
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) { add_contact_note(tx, by, staff_member_of(who), id, note); };
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    if (!error.empty())
+        co_return co_await respond_to_student_form(g, who, id, error);
+    co_return http::response::redirect(student_page_path(id));
+}
+
+async::task<http::response> delete_note_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    const auto note_id = path_uuid(request, "note_id");
+    submitted_form(request).reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) { delete_contact_note(tx, by, staff_member_of(who), id, note_id); };
+    co_await g.db.transact(body);
+    co_return http::response::redirect(student_page_path(id));
 }
 
 // All requests of one action are one transaction, and the form's idempotency key makes a repeat harmless. For several
@@ -493,45 +558,6 @@ async::task<http::response> find_on_stepik_form(gateway& g, http::request& reque
             say("No student with the email address {email} was found in this Stepik course."),
             {{"email", email}});
     co_return co_await render_student_page(g, who, id, feedback);
-}
-
-// A POST, because the view is audited. The page's own forms are left out; they would not work, because they
-// carry no session of the student.
-async::task<http::response> view_as_student_page(gateway& g, http::request& request, const visitor& who)
-{
-    const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        auto found = require_visible_student(tx, who, id);
-        write_audit(tx, by, "user.see_site", audit_user_name(id), nullptr, nullptr);
-        return found;
-    };
-    const auto found = co_await g.db.transact(body);
-    auto seen_by = reader_of(who);
-    seen_by.language = found.user.locale;
-    auto course_views = co_await load_dashboard(g, id, seen_by);
-    const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
-    const auto own_page = g.urls.link_stepik_url(); // would link the viewer's own account
-    course_views.link.clear();
-    std::erase_if(
-        course_views.courses, [&](const course_view& c) { return !rights_of(who).can_view(c.course_id); });
-    const auto show_to_staff = [&](lesson_view& l) {
-        l.path = lesson_path(student, l.course_id, l.lesson_id);
-        if (l.link == own_page || l.link == courses::connect_stepik_path)
-            l.link.clear();
-    };
-    for (auto& c : course_views.courses) {
-        c.may_check = false;
-        if (c.card)
-            show_to_staff(c.card->lesson);
-        for (auto& m : c.modules)
-            std::for_each(m.lessons.begin(), m.lessons.end(), show_to_staff);
-    }
-    course_views.next.reset();
-    course_views.in_progress = false;
-    co_return render_courses(g.pages, course_views, seen_by, &student);
 }
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// /admin/students/{id}: everything about one student, and what staff can change: lessons, code, account,
+// /admin/students/{id}: everything about one contact, and what staff can change: notes, lessons, code, account,
 // roles. The permissions are in student_account_permissions.hpp.
 #pragma once
 
@@ -22,6 +22,10 @@ http::response render_access_code_page(gateway& g, const visitor& who, const sto
 
 // GET /admin/students/{id}
 async::task<http::response> student_page(gateway& g, http::request& request, const visitor& who);
+// POST /admin/students/{id}/notes
+async::task<http::response> add_note_form(gateway& g, http::request& request, const visitor& who);
+// POST /admin/students/{id}/notes/{note_id}/delete
+async::task<http::response> delete_note_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/lessons: unlocks or locks the selected ones
 async::task<http::response> student_lessons_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/code: a new code, shown once

@@ -7,27 +7,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include <array>
-
 namespace coursegate::web_gateway {
 namespace {
 
-// The outcomes of telegram.v_broadcast_recipients.
-constexpr auto message_outcomes = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"letter.waiting", say("Sending message")},
-    {"letter.by_telegram", say("Message sent via Telegram")},
-    {"letter.by_email", say("Message sent by email")},
-    {"letter.unreachable", say("Message not sent: student unreachable")},
-    {"letter.limited", say("Message not sent: daily limit reached")},
-    {"letter.failed", say("Message delivery not confirmed")},
-    {"letter.withdrawn", say("Message cancelled")},
-});
-
 std::string timeline_event_label(const page_translator& tr, const std::string& what)
 {
-    for (const auto& [outcome, text] : message_outcomes)
-        if (outcome == what)
-            return tr.text(text);
     if (const auto title = events::title_of(what); !title.empty())
         return tr.text(title);
     return audit_action_label(tr, what);

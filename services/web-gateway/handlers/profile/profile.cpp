@@ -343,7 +343,7 @@ async::task<http::response> export_my_data_route(gateway& g, http::request& requ
     query_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        auto out = export_personal_data(tx, who.user_id);
+        auto out = export_personal_data(tx, who.user_id, who.session_id);
         audit_download(
             tx, by, "user.download", audit_user_name(who.user_id), {{"file", "coursegate-about-me.json"}});
         return out;

@@ -10,6 +10,7 @@
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
+#include "storage/people/contact_notes.hpp"
 #include "storage/student_scope.hpp"
 #include "storage/work_requests.hpp"
 
@@ -286,6 +287,7 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(move_blocked_senders, target_id, source);
     tx.exec(move_student_expiries, target_id, source);
     move_questions(tx, target_id, source);
+    move_contact_notes(tx, target_id, source);
     tx.exec(move_offers_choice, target_id, source);
     auto emptying = by;
     emptying.why = "The account was merged into another account.";

@@ -9,6 +9,7 @@
 #include "storage/accounts/teams.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
+#include "storage/people/contact_notes.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -107,6 +108,9 @@ constexpr db::statement select_all{"accounts.all_about", R"(
                   'lesson_id', q.lesson_id, 'homework_number', q.homework_number,
                   'is_answer', m.is_answer, 'text', m.text, 'written_at', m.written_at) order by question_id, m.nth), '[]')
           from accounts.questions q join accounts.question_messages m using (question_id) where q.user_id = $1),
+          'staff_notes', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'text', text,
+                  'written_at', written_at) order by written_at), '[]') from accounts.contact_notes where user_id = $1
+            and not exists (select from accounts.v_lent_sessions where session_id = $4)),
           'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
           where w.user_id = $1),
           'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watching w
@@ -309,7 +313,7 @@ void save_notification_settings(db::transaction& tx, const actor& by, const base
     write_audit(tx, by, "user.notices", audit_user_name(user_id), audit_json(before), after);
 }
 
-std::string export_personal_data(db::transaction& tx, const base::uuid& user_id)
+std::string export_personal_data(db::transaction& tx, const base::uuid& user_id, const base::uuid& session_id)
 {
     std::vector<std::string> services, parts;
     for (const auto& s : slices::enabled_slices())
@@ -317,7 +321,7 @@ std::string export_personal_data(db::transaction& tx, const base::uuid& user_id)
             services.push_back(s.service);
             parts.push_back(s.schemas.front());
         }
-    return db::get<std::string>(tx.exec(select_all, user_id, services, parts)[0], "all_about");
+    return db::get<std::string>(tx.exec(select_all, user_id, services, parts, session_id)[0], "all_about");
 }
 
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
@@ -372,6 +376,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     tx.exec(delete_emails, user_id);
     tx.exec(delete_app_sign_ins, user_id);
     delete_user_questions(tx, user_id);
+    erase_contact_notes(tx, user_id);
     tx.exec(delete_watched, user_id);
     tx.exec(delete_watching, user_id);
     tx.exec(delete_blocked_senders, user_id);

@@ -52,8 +52,10 @@ void save_language(
 void save_notification_settings(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const notification_settings& params, const std::string& offers_consent = {});
 
-// All data about the person, as JSON text. It holds no secrets, neither the person's nor ours.
-std::string export_personal_data(db::transaction& tx, const base::uuid& user_id);
+// All data about the person, as JSON text. It holds no secrets, neither the person's nor ours. Staff notes are left
+// out if staff can be behind `session_id`: they would read those of other courses.
+std::string export_personal_data(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& session_id = {});
 
 // Whether the text contains the person's email, name or phone number.
 bool contains_personal_data(db::transaction& tx, const base::uuid& user_id, const std::string& text);

@@ -104,6 +104,7 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
             affected_person one;
             one.email = db::get<std::string>(r, "email");
             one.name = db::get<std::string>(r, "first_name") + " " + db::get<std::string>(r, "last_name");
+            one.user_id = db::get<base::uuid>(r, "id");
             one.lessons = std::move(gained);
             out.people.push_back(std::move(one));
         }

@@ -14,6 +14,7 @@ namespace coursegate::web_gateway {
 
 struct affected_person
 {
+    base::uuid user_id{};
     std::string email;
     std::string name;
     std::vector<std::int64_t> lessons;

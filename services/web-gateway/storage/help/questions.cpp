@@ -39,7 +39,8 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
         where s.course_id = q.course_id and s.lesson_id = q.lesson_id), '') as lesson,
       coalesce(nullif(trim(u.first_name || ' ' || u.last_name), ''), '@' || nullif(u.telegram_username, ''),
         case when u.email like '%.invalid' then split_part(u.email, '@', 1) else u.email end) as asker,
-      exists (select from accounts.students_in_scope(false, array[q.course_id], '') s where s.id = u.id) as is_student,
+      exists (select from accounts.v_course_students s where s.user_id = u.id and s.course_id = q.course_id)
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = q.course_id) as is_student,
       p.passed, p.lessons
     from found q join accounts.users u on u.id = q.user_id left join catalog.courses c using (course_id)
     left join accounts.v_user_enrolments e on e.user_id = u.id and e.course_id = q.course_id

@@ -50,23 +50,25 @@ std::optional<base::uuid> parse_user_target(const std::string& text)
 void fill_in_emails(db::transaction& tx, std::vector<audit_row>& rows)
 {
     std::vector<base::uuid> ids;
-    for (const auto& r : rows)
-        for (const auto* text : {&r.who, &r.target})
-            if (const auto id = parse_user_target(*text))
+    for (auto& r : rows) {
+        r.who_id = parse_user_target(r.who);
+        r.target_id = parse_user_target(r.target);
+        for (const auto& id : {r.who_id, r.target_id})
+            if (id)
                 ids.push_back(*id);
+    }
     if (ids.empty())
         return;
     std::map<std::string, std::string> emails;
     for (const auto& r : tx.exec(select_emails, ids))
         emails.emplace(db::get<std::string>(r, "id"), db::get<std::string>(r, "email"));
-    const auto email_in = [&](const std::string& text) {
-        const auto id = parse_user_target(text);
+    const auto email_in = [&](const std::optional<base::uuid>& id) {
         const auto found = id ? emails.find(base::to_string(*id)) : emails.end();
         return found == emails.end() ? std::string() : found->second;
     };
     for (auto& r : rows) {
-        r.who_email = email_in(r.who);
-        r.target_email = email_in(r.target);
+        r.who_email = email_in(r.who_id);
+        r.target_email = email_in(r.target_id);
     }
 }
 

@@ -19,11 +19,13 @@ struct audit_row
     std::int64_t id = 0;
     base::time_point at{};
     std::string who;
-    std::string who_email; // of "user/<id>"
+    std::optional<base::uuid> who_id{}; // these two: of "user/<id>"
+    std::string who_email;
     std::optional<std::string> on_behalf_of{};
     std::string what;
     std::string target;
-    std::string target_email; // of "user/<id>/…"
+    std::optional<base::uuid> target_id{}; // these two: of "user/<id>/…"
+    std::string target_email;
     std::optional<std::int64_t> course_id{};
     std::optional<std::string> before{}; // JSON
     std::optional<std::string> after{};

@@ -41,8 +41,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     false}; // planned per call: most conditions are unused
 
 constexpr db::statement select_kept_contacts{"accounts.keep_contacts",
-    "select id from accounts.students_in_scope($1, $2, $3) where $4::uuid[] is null or id = any ($4)",
-    false};
+    "select id from accounts.students_in_scope($1, $2, $3) where $4::uuid[] is null or id = any ($4)", false};
 
 constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
@@ -154,10 +153,13 @@ std::vector<base::uuid> keep_contacts(
     db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people)
 {
     constexpr std::size_t max_lookups = 5000; // for more people, reading all contacts is faster
-    auto found = db::column<base::uuid>(tx.exec(select_kept_contacts, scope.everybody, scope.courses, scope.creator,
-        people.size() > max_lookups ? std::nullopt : std::optional(people)), "id");
+    auto found =
+        db::column<base::uuid>(tx.exec(select_kept_contacts, scope.everybody, scope.courses, scope.creator,
+                                   people.size() > max_lookups ? std::nullopt : std::optional(people)),
+            "id");
     std::sort(found.begin(), found.end());
-    std::erase_if(found, [&](const base::uuid& id) { return !std::binary_search(people.begin(), people.end(), id); });
+    std::erase_if(
+        found, [&](const base::uuid& id) { return !std::binary_search(people.begin(), people.end(), id); });
     return found;
 }
 

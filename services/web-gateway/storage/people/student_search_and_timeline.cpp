@@ -82,7 +82,7 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
       order by at desc, id desc limit $5)
     union all
       (select started_at, true, -place, 'letter.' || outcome, '', '', course_id, null, subject, 1, null
-      from telegram.v_broadcast_recipients where user_id = $3 and ($1::boolean or course_id = any ($2::bigint[]))
+      from telegram.v_broadcast_recipients where $11::boolean and user_id = $3 and ($1::boolean or course_id = any ($2::bigint[]))
         and ($6::timestamptz is null or (started_at, true, -place) < ($6, $7::boolean, $8::bigint))
       order by started_at desc limit $5)
     order by at desc, by_somebody desc, id desc limit $5)"};
@@ -180,15 +180,16 @@ user require_student(
 }
 
 std::vector<timeline_item> load_student_timeline(db::transaction& tx, const student_scope& scope,
-    const student_record& who, const std::optional<timeline_cursor>& before, int limit)
+    const student_record& who, const std::optional<timeline_cursor>& before, int limit, bool with_messages)
 {
     std::optional<base::time_point> at;
     const auto cursor = before.value_or(timeline_cursor());
     if (before)
         at = cursor.at;
     std::vector<timeline_item> out;
-    for (const auto& r : tx.exec(select_timeline, scope.everybody, scope.courses, who.user.id,
-             who.user.stepik_user_id, limit, at, cursor.by_somebody, cursor.id, scope.creator, who.is_own))
+    for (const auto& r :
+        tx.exec(select_timeline, scope.everybody, scope.courses, who.user.id, who.user.stepik_user_id, limit,
+            at, cursor.by_somebody, cursor.id, scope.creator, who.is_own, with_messages))
     {
         auto i = db::read<timeline_item>(r);
         if (i.lessons != 1)

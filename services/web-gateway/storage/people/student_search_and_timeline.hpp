@@ -77,8 +77,9 @@ struct timeline_item : timeline_cursor
 };
 
 // Newest first: events of the courses in scope, and what people did to or about this student. Returns up to
-// `limit` items after the cursor `before`.
+// `limit` items after the cursor `before`. The contact's page lists messages in a section of their own.
 std::vector<timeline_item> load_student_timeline(db::transaction& tx, const student_scope& scope,
-    const student_record& who, const std::optional<timeline_cursor>& before, int limit);
+    const student_record& who, const std::optional<timeline_cursor>& before, int limit,
+    bool with_messages = true);
 
 } // namespace coursegate::web_gateway

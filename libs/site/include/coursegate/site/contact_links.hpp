@@ -26,8 +26,8 @@ public:
         right listed_by = right::students);
 
     // The same for rows. `user_id` is their member, which may be optional.
-    template <class Row, class Id>
-    contact_links(db::transaction& tx, const visitor& who, const std::vector<Row>& rows, Id Row::* user_id,
+    template <class Row, class Base, class Id>
+    contact_links(db::transaction& tx, const visitor& who, const std::vector<Row>& rows, Id Base::* user_id,
         right listed_by = right::students)
     {
         std::vector<base::uuid> people;

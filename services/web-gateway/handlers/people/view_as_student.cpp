@@ -1,0 +1,59 @@
+#include "handlers/people/student_page.hpp"
+
+#include "handlers/middleware/staff_auth.hpp"
+#include "handlers/student/dashboard.hpp"
+#include "handlers/student/dashboard_html.hpp"
+#include "handlers/student/lesson.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/people/student_search_and_timeline.hpp"
+
+#include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+// A POST, because the view is audited. The page's own forms are left out; they would not work, because they
+// carry no session of the student.
+async::task<http::response> view_as_student_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    auto f = submitted_form(request);
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    auto body = [&](db::transaction& tx) {
+        auto found = require_student(tx, scope_of(staff_member_of(who)), id);
+        write_audit(tx, by, "user.see_site", audit_user_name(id), nullptr, nullptr);
+        return found;
+    };
+    const auto found = co_await g.db.transact(body);
+    auto seen_by = reader_of(who);
+    seen_by.language = found.user.locale;
+    auto course_views = co_await load_dashboard(g, id, seen_by);
+    const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
+    const auto own_page = g.urls.link_stepik_url(); // would link the viewer's own account
+    course_views.link.clear();
+    std::erase_if(
+        course_views.courses, [&](const course_view& c) { return !rights_of(who).can_view(c.course_id); });
+    const auto show_to_staff = [&](lesson_view& l) {
+        l.path = lesson_path(student, l.course_id, l.lesson_id);
+        if (l.link == own_page || l.link == courses::connect_stepik_path)
+            l.link.clear();
+    };
+    for (auto& c : course_views.courses) {
+        c.may_check = false;
+        if (c.card)
+            show_to_staff(c.card->lesson);
+        for (auto& m : c.modules)
+            std::for_each(m.lessons.begin(), m.lessons.end(), show_to_staff);
+    }
+    course_views.next.reset();
+    course_views.in_progress = false;
+    co_return render_courses(g.pages, course_views, seen_by, &student);
+}
+
+} // namespace coursegate::web_gateway
