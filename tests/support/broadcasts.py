@@ -92,7 +92,9 @@ def check_api(world, ids):
     tomorrow = (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=1)).isoformat()
     later = world.gateway("POST", "/v1/broadcasts", {"audience": "contacts,-away", "text": "Hi", "send_at": tomorrow})
     expect("a scheduled broadcast", (later["state"], later["recipients"]), ("scheduled", 0))
-    expect("its cancellation", world.gateway("POST", f"/v1/broadcasts/{later['broadcast_id']}/stop")["state"], "stopped")
+    expect(
+        "its cancellation", world.gateway("POST", f"/v1/broadcasts/{later['broadcast_id']}/stop")["state"], "stopped"
+    )
 
     rules = f"/v1/automatic-letters/{COURSE}"
     world.gateway("PUT", rules, {"occasion": "finishing", "is_on": False, "text": "Nearly!"})
