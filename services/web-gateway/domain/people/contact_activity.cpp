@@ -16,8 +16,8 @@ bool may_read_activity(const site::staff_rights& may, const activity_row& row)
 
 } // namespace
 
-std::vector<activity_section> visible_activity(const site::visitor& who,
-    const std::vector<slices::row_kind>& kinds, const std::vector<activity_row>& rows)
+std::vector<activity_section> visible_activity(
+    const site::visitor& who, const std::vector<activity_kind>& kinds, const std::vector<activity_row>& rows)
 {
     std::vector<activity_section> out;
     for (const auto& kind : kinds) {

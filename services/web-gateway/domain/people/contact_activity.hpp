@@ -4,7 +4,6 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/money.hpp"
 #include "coursegate/site/visitor.hpp"
-#include "coursegate/slices/row_kinds.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -32,15 +31,23 @@ struct activity_row
     std::optional<std::int64_t> paid{};
 };
 
+// As `row_kinds` of slice.json declares it.
+struct activity_kind
+{
+    std::string name;
+    std::string title; // a translatable text
+    site::right needs = site::right::owner;
+};
+
 struct activity_section
 {
-    slices::row_kind kind;
+    activity_kind kind;
     std::vector<activity_row> rows; // at least one
 };
 
 // The rows that `who` may read, by kind. Kinds and rows keep their order.
-std::vector<activity_section> visible_activity(const site::visitor& who,
-    const std::vector<slices::row_kind>& kinds, const std::vector<activity_row>& rows);
+std::vector<activity_section> visible_activity(
+    const site::visitor& who, const std::vector<activity_kind>& kinds, const std::vector<activity_row>& rows);
 
 // One sum for each currency in which something was paid, even if all of it was refunded.
 std::vector<base::money> total_paid(const std::vector<activity_section>& sections);

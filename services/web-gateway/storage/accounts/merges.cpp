@@ -10,7 +10,6 @@
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
-#include "storage/people/contact_notes.hpp"
 #include "storage/student_scope.hpp"
 #include "storage/work_requests.hpp"
 
@@ -107,6 +106,9 @@ constexpr db::statement move_offers_choice{"accounts.move_offers_choice", R"(
 constexpr db::statement move_blocked_senders{"accounts.move_blocked_senders", R"(
     insert into accounts.refused_senders (user_id, sender, refused_at)
     select $1, sender, refused_at from accounts.refused_senders where user_id = $2 on conflict do nothing)"};
+
+constexpr db::statement move_contact_notes{
+    "accounts.move_contact_notes", "update accounts.contact_notes set user_id = $1 where user_id = $2"};
 
 // Merging is no way around an access expiry. Of two ends the later one counts.
 constexpr db::statement move_student_expiries{"accounts.move_student_ends", R"(
@@ -287,7 +289,7 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(move_blocked_senders, target_id, source);
     tx.exec(move_student_expiries, target_id, source);
     move_questions(tx, target_id, source);
-    move_contact_notes(tx, target_id, source);
+    tx.exec(move_contact_notes, target_id, source);
     tx.exec(move_offers_choice, target_id, source);
     auto emptying = by;
     emptying.why = "The account was merged into another account.";

@@ -9,7 +9,6 @@
 #include "storage/accounts/teams.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
-#include "storage/people/contact_notes.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -204,6 +203,9 @@ constexpr db::statement delete_blocked_senders{
 constexpr db::statement delete_student_expiries{
     "accounts.delete_student_ends_of", "delete from accounts.student_ends where user_id = $1"};
 
+constexpr db::statement erase_contact_notes{
+    "accounts.erase_contact_notes", "delete from accounts.contact_notes where user_id = $1"};
+
 constexpr db::statement delete_watching{
     "accounts.delete_watching_of", "delete from accounts.watching where user_id = $1"};
 
@@ -376,7 +378,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     tx.exec(delete_emails, user_id);
     tx.exec(delete_app_sign_ins, user_id);
     delete_user_questions(tx, user_id);
-    erase_contact_notes(tx, user_id);
+    tx.exec(erase_contact_notes, user_id);
     tx.exec(delete_watched, user_id);
     tx.exec(delete_watching, user_id);
     tx.exec(delete_blocked_senders, user_id);

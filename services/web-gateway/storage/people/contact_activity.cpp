@@ -1,6 +1,7 @@
 #include "storage/people/contact_activity.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/slices/row_kinds.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <algorithm>
@@ -28,9 +29,10 @@ std::vector<activity_section> load_contact_activity(
         if (slices::find(db::get<std::string>(r, "slice")).is_module)
             of_modules.insert(db::get<std::string>(r, "kind"));
     // What a person has bought and earned comes before the core's conversations.
-    auto kinds = slices::row_kinds("accounts.v_contact_activity");
-    std::ranges::stable_partition(
-        kinds, [&](const slices::row_kind& k) { return of_modules.contains(k.name); });
+    std::vector<activity_kind> kinds;
+    for (const auto& k : slices::row_kinds("accounts.v_contact_activity"))
+        kinds.push_back({k.name, k.title, k.needs});
+    std::ranges::stable_partition(kinds, [&](const activity_kind& k) { return of_modules.contains(k.name); });
     return visible_activity(who, kinds, db::read_all<activity_row>(rows));
 }
 

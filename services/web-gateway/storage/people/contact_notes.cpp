@@ -42,12 +42,6 @@ constexpr db::statement delete_one_note{"accounts.delete_contact_note", R"(
     delete from accounts.contact_notes where note_id = $1 and user_id = $2 and ($3::bigint[] is null or course_id = any ($3))
     returning course_id)"};
 
-constexpr db::statement update_notes_contact{
-    "accounts.move_contact_notes", "update accounts.contact_notes set user_id = $1 where user_id = $2"};
-
-constexpr db::statement delete_all_notes{
-    "accounts.erase_contact_notes", "delete from accounts.contact_notes where user_id = $1"};
-
 void audit_contact_note(db::transaction& tx, const actor& by, std::string_view what,
     const base::uuid& user_id, std::int64_t course_id, const base::uuid& note_id)
 {
@@ -99,16 +93,6 @@ void delete_contact_note(db::transaction& tx, const actor& by, const staff_membe
     for (const auto& r : tx.exec(delete_one_note, note_id, user_id, who.rights.editable_courses()))
         audit_contact_note(
             tx, by, "contact_note.delete", user_id, db::get<std::int64_t>(r, "course_id"), note_id);
-}
-
-void move_contact_notes(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves)
-{
-    tx.exec(update_notes_contact, stays, leaves);
-}
-
-void erase_contact_notes(db::transaction& tx, const base::uuid& user_id)
-{
-    tx.exec(delete_all_notes, user_id);
 }
 
 } // namespace coursegate::web_gateway

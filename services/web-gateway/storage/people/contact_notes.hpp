@@ -38,7 +38,4 @@ void add_contact_note(db::transaction& tx, const actor& by, const staff_member& 
 void delete_contact_note(db::transaction& tx, const actor& by, const staff_member& who,
     const base::uuid& user_id, const base::uuid& note_id);
 
-void move_contact_notes(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves);
-void erase_contact_notes(db::transaction& tx, const base::uuid& user_id);
-
 } // namespace coursegate::web_gateway
