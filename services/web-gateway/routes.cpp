@@ -68,6 +68,7 @@
 #include "handlers/profile/change_password.hpp"
 #include "handlers/profile/profile.hpp"
 #include "handlers/profile/self_merge.hpp"
+#include "handlers/search/search_page.hpp"
 #include "handlers/sign_in/choose_sign_in_method.hpp"
 #include "handlers/sign_in/connect_stepik.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
@@ -433,6 +434,7 @@ std::vector<http::route> routes(gateway& g)
 
         // The admin area: authors and staff
         {"GET", "/admin", with_staff_auth(g, right::member, today_page)},
+        {"GET", "/admin/search", with_staff_auth(g, right::member, search_page)},
         {"GET", "/admin/moves", with_staff_auth(g, right::member, staff_updates_stream)},
         {"GET", "/admin/students", with_staff_auth(g, right::students, students_page)},
         {"POST", "/admin/students", with_staff_auth(g, right::owner, create_student_form)},

@@ -47,6 +47,7 @@ const queries = {
   '/admin/numbers/students': `course=${course}&show=enrolled`,
   '/admin/courses/connect': `course=${course}`,
   '/admin/students/{id}/merge': `from=${other}`,
+  '/admin/search': 'q=an',
   '/admin/write': 'audience=stuck',
   '/block-sender': `token=${notifications[1]}`,
   '/login/password/set': 'token=unknown',

@@ -14,11 +14,15 @@ await onEachScreen(site, async (page, screen) => {
 
   await signIn(page, site, '/admin/students', { email: 'emil@example.org', code: '555555555' });
 
-  await page.getByLabel('Email, name, Stepik ID, or Telegram username').fill(`anna ${screen}`);
-  await page.getByRole('button', { name: 'Search' }).click();
   await page.getByRole('link', { name: `Anna ${screen}` }).waitFor();
-  assert.equal(await page.locator('.people li').count(), 1);
   await checkPage('students');
+
+  await page.waitForLoadState();
+  await page.keyboard.press('/');
+  await page.keyboard.type(`${screen} анна`);
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { name: 'Contacts 1' }).waitFor();
+  await checkPage('search');
 
   // a lesson is opened manually, with a reason
   await page.getByRole('link', { name: `Anna ${screen}` }).click();

@@ -77,7 +77,7 @@ def test_only_staff_pay_with_test_keys(school, provider):
 
     assert "These are test keys" not in author.send(page, page, **live_keys)
     assert all(is_public())
-    for path in (f"/admin/sales/orders?q={order}", f"/admin/sales/entries?order={order}", "/purchases"):
+    for path in ("/admin/sales/orders", f"/admin/sales/entries?order={order}", "/purchases"):
         assert "(test)" in author.get(path), path
     assert world.gateway("GET", f"/v1/orders/{order}")["is_test"]
     assert "This is a test order" not in buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", way=provider)

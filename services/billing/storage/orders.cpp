@@ -1,11 +1,11 @@
 #include "storage/orders.hpp"
 
-#include "domain/order_search_parser.hpp"
 #include "storage/order_sql_helpers.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/event.hpp"
+#include "coursegate/input/search_query.hpp"
 #include "coursegate/site/request_error.hpp"
 
 namespace coursegate::billing {
@@ -41,16 +41,17 @@ constexpr db::statement select_orders_of{"billing.orders_of", R"(
 
 constexpr db::statement search_sold{"billing.search_orders", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
-    where seller_id = $1 and ($2 = '' or number = $6 or position(lower($8) in lower(email)) > 0
-        or position(lower($2 collate "und-x-icu") in lower(title collate "und-x-icu")) > 0
-        or order_id = any ($7) or product_id = any ($7)
-        or code_id in (select code_id from billing.codes where seller_id = $1 and code = $9)
+    where seller_id = $1 and ($2 = '' or number = $6 or accounts.search_matches(billing.email_search_key(email), $2)
+        or order_id = any ($7) or product_id in (select product_id from billing.products
+          where seller_id = $1 and (product_id = any ($7) or accounts.search_matches(accounts.search_key(title), $2)))
+        or code_id in (select code_id from billing.codes where seller_id = $1 and code = any ($8))
         or order_id in (select p.order_id from billing.payments p
           join billing.provider_accounts a using (account_id) left join billing.refunds r using (payment_id)
           where a.seller_id = $1
             and ($2 in (p.object_id, r.object_id) or p.payment_id = any ($7) or r.refund_id = any ($7))))
-      and ($3::text is null or state = $3) and ($4::bigint = 0 or number < $4)
-    order by number desc limit $5)"};
+      and ($3::text is null or state = $3) and ($4::bigint = 0 or number < $4) and ($9::uuid is null or product_id = $9)
+    order by number desc limit $5)",
+    false}; // planned per call, for search_matches()
 
 constexpr db::statement select_balance{
     "billing.order_balance", "select at_hand from billing.order_balance($1)"};
@@ -166,9 +167,9 @@ std::vector<order> search_orders(db::transaction& tx, const order_search& s)
     std::optional<std::string> state;
     if (s.state)
         state = to_string(*s.state);
-    const auto names = parse_order_search(s.text);
-    return read_orders(tx.exec(search_sold, s.seller_id, names.text, state, s.below, s.limit, names.number,
-        names.ids, names.email, normalize_promo_code(s.text)));
+    const auto wanted = input::parse_search_query(s.text);
+    return read_orders(tx.exec(search_sold, s.seller_id, wanted.words, state, s.below, s.limit, wanted.number,
+        wanted.ids, wanted.codes, s.product_id));
 }
 
 money amount_due(db::transaction& tx, const order& o)

@@ -65,6 +65,7 @@ struct order_search
 {
     base::uuid seller_id{};
     std::string text{}; // any identifier of the order, or part of an email address or title; empty: all
+    std::optional<base::uuid> product_id{};
     std::optional<order_state> state{};
     std::int64_t below = 0; // the last order number of the previous page; 0: start at the newest
     int limit = 50;

@@ -51,15 +51,10 @@ TEST_CASE("an amount in a form is parsed in the common notations")
         CHECK_THROWS(parts(unclear));
 }
 
-TEST_CASE("a pasted promo code or order number is normalized")
+TEST_CASE("a pasted promo code is normalized")
 {
     for (const auto* same : {"spring-20", "SPRING–20", "«Spring‑20».", " spring - 20 ", "ＳＰＲＩＮＧ-20"})
         CHECK(normalize_promo_code(same) == "SPRING-20");
-    for (const auto* same :
-        {"36", "#36", "№ 36", "№36 · Python 3", "Заказ 36", "order #36", "receipt-36.pdf"})
-        CHECK(parse_order_search(same).number == 36);
-    for (const auto* none : {"Python 36", "bruno36@example.org", ""})
-        CHECK(!parse_order_search(none).number);
 }
 
 TEST_CASE("an amount is formatted for providers and for people")

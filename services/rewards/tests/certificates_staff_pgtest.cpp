@@ -131,7 +131,8 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     };
     CHECK_THAT(list("?show=week"), Contains("Anna Geheim") && !Contains("Old Timer"));
     CHECK_THAT(list("?show=earned"), Contains("Pending: student name") && !Contains("Anna Geheim"));
-    CHECK_THAT(list("?q=timer"), Contains("Old Timer") && !Contains("Anna Geheim"));
+    CHECK_THAT(s.gateway.get(s.clara, "/v1/certificates?q=timer").text,
+        Contains("Old Timer") && !Contains("Anna Geheim"));
     CHECK_THAT(list(""), Contains(page));
     CHECK_THAT(list("/csv"), Contains("Anna Geheim," + anna.email + ",Course 5,issued"));
     CHECK(s.query_number(
@@ -149,8 +150,8 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     rival.roles = {"author"};
     rival.authors_of = {6};
     s.sql("delete from learning.enrolments where course_id = 6");
-    for (const auto& path : {std::string("/admin/rewards?q=Anna"), std::string("/admin/rewards/csv"), page,
-             s.page, std::string("/v1/certificates"), api})
+    for (const auto& path : {std::string("/admin/rewards"), std::string("/admin/rewards/csv"), page, s.page,
+             std::string("/v1/certificates"), api})
         CHECK_THAT(s.gateway.get(rival, path).text, !Contains("Geheim"));
     s.call_api(rival, "POST", api + "/withdraw", 404, R"({"reason": "x"})");
     s.call_api(rival, "PUT", s.api, 409, R"({"courses": [6]})");

@@ -239,6 +239,7 @@ struct authorization_fixture : classroom
             {"GET /admin/trouble/buyers", {"/admin/trouble/buyers?course=5", resource_owner::course_5}},
             {"POST /admin/trouble/buyers", {"/admin/trouble/buyers", resource_owner::course_5,
                                                {{"course", "5"}, {"what", "leave"}, {"reason", reason}}}},
+            {"GET /admin/search", {"/admin/search?q=anna", resource_owner::course_5}},
             {"GET /admin/courses", {"/admin/courses", resource_owner::course_5}},
             {"GET /admin/courses/connect", {"/admin/courses/connect?course=5", resource_owner::course_5}},
             {"POST /admin/courses/connect",

@@ -8,7 +8,6 @@
 #include "storage/orders.hpp"
 #include "storage/products.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -40,7 +39,8 @@ constexpr auto order_filters = std::to_array<std::pair<std::string_view, std::st
 struct orders_query
 {
     std::optional<std::string> seller{};
-    std::string text{}, state{};
+    std::optional<base::uuid> product_id{};
+    std::string state{};
     std::int64_t below = 0;
     std::string given_to{}, given{}; // entered into the form
     site::form_error form_error{};
@@ -58,12 +58,12 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         if (shops.empty())
             return std::vector<order>();
         products = list_seller_products(tx, shops.current().seller_id);
-        if (params.state != "refunded")
+        if (params.state != "refunded" && !params.product_id)
             actions = site::audience_actions(
                 tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
         order_search s;
         s.seller_id = shops.current().seller_id;
-        s.text = params.text;
+        s.product_id = params.product_id;
         if (!params.state.empty())
             s.state = parse_order_state(params.state);
         s.below = params.below;
@@ -78,17 +78,20 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
     const bool more = site::drop_extra_row(found, orders_per_page);
 
     const shop_translator tr(ctx.pages, who);
-    auto data =
-        with_navigation_tabs({{"none", found.empty()}, {"words", params.text}, {"state", params.state},
-                                 {"given_to", params.given_to}, {"once", base::to_string(base::new_uuid())}},
-            tr, shops, "/orders");
+    auto data = with_navigation_tabs(
+        {{"none", found.empty()}, {"given_to", params.given_to}, {"once", base::to_string(base::new_uuid())}},
+        tr, shops, "/orders");
     add_form_error(data, params.form_error, {"email", "product"});
-    data["is_search"] = !params.text.empty() || !params.state.empty();
+    data["is_search"] = params.product_id || !params.state.empty();
     const auto seller = "?seller=" + data["seller"].get<std::string>();
-    const auto text = params.text.empty() ? std::string() : "&q=" + base::percent_encode(params.text);
+    const auto product_filter =
+        params.product_id ? "&product=" + base::to_string(*params.product_id) : std::string();
+    for (const auto& p : products)
+        if (p.product_id == params.product_id)
+            data["only_product"] = p.title;
     for (const auto& [key, name] : order_filters)
         data["chips"].push_back({{"name", tr.text(name)}, {"chosen", key == params.state},
-            {"path", std::string(sales_path) + "/orders" + seller + text +
+            {"path", std::string(sales_path) + "/orders" + seller + product_filter +
                          (key.empty() ? "" : "&state=" + std::string(key))}});
     data["audience_actions"] = actions;
     data["are_unpaid"] = are_unpaid;
@@ -102,7 +105,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         links.add_to(data["orders"].back(), o.user_id, o.email);
     }
     if (more)
-        data["older"] = std::string(sales_path) + "/orders" + seller + text +
+        data["older"] = std::string(sales_path) + "/orders" + seller + product_filter +
                         (params.state.empty() ? "" : "&state=" + params.state) +
                         "&before=" + std::to_string(found.back().number);
     for (const auto& p : products)
@@ -120,7 +123,7 @@ async::task<http::response> orders_page(const context& ctx, http::request& reque
     site::query_reader query(request);
     orders_query params;
     params.seller = query.text("seller");
-    params.text = query.text("q").value_or("");
+    params.product_id = query.text("product", site::validate_uuid);
     params.state = query.text("state").value_or("");
     params.below = query.id("before").value_or(0);
     query.reject_unread_fields();

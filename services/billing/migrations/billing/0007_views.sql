@@ -101,7 +101,7 @@ create view v_today as
           where m.status = 'canceled' and m.since > now() - interval '3 days' and not p.is_test
           union all
           select 'second_receipts', o.seller_id, s.due_at,
-                 '/admin/sales/orders?seller=' || o.seller_id || '&q=' || s.product_id, p.currency, s.amount
+                 '/admin/sales/orders?seller=' || o.seller_id || '&product=' || s.product_id, p.currency, s.amount
           from second_receipts s join payments p using (payment_id) join orders o using (order_id)
           where s.state = 'by_hand' and s.due_at > now() - interval '3 days' and not p.is_test) o;
 

@@ -47,8 +47,7 @@ struct holder_search
     // The query for `shown`, without the cursor.
     std::string to_query_string(const std::string& shown) const
     {
-        return "?show=" + shown + (only.search_text ? "&q=" + base::percent_encode(*only.search_text) : "") +
-               (only.design_id ? "&design=" + base::to_string(*only.design_id) : "");
+        return "?show=" + shown + (only.design_id ? "&design=" + base::to_string(*only.design_id) : "");
     }
 };
 
@@ -56,8 +55,6 @@ holder_search parse_holder_search(const http::request& request)
 {
     site::query_reader query(request);
     holder_search out{query.text("show").value_or(""), {}};
-    if (const auto text = site::validate_line(query.text("q").value_or(""), "q", 100); !text.empty())
-        out.only.search_text = text;
     out.only.design_id = query.text("design", site::validate_uuid);
     out.only.cursor = query.text("cursor");
     query.reject_unread_fields();
@@ -119,7 +116,7 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
             sum.recent + n.recent};
     }
-    const bool is_narrowed = search.only.search_text || search.only.design_id;
+    const bool is_narrowed = search.only.design_id.has_value();
     const auto chip = [&](const std::string& show, std::string_view name, std::int64_t count) {
         if (count > 0 || show == search.show)
             out["chips"].push_back(
@@ -169,7 +166,6 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
     for (const auto& row : found.rows)
         found.links.add_to(data["holders"].emplace_back(holder_row_data(ctx, tr, row)), row.user_id,
             site::name_or_email(row.name, row.email));
-    data["words"] = search.only.search_text.value_or("");
     data["nobody"] = found.rows.empty();
     if (site::rights_of(who, site::right::exports).is_staff())
         data["csv"] = "/admin/rewards/csv" + query;

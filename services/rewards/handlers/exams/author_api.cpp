@@ -251,7 +251,7 @@ async::task<http::response> exam_results_route(const context& ctx, http::request
     query.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         load_viewable_exam(tx, rights_of(who), id);
-        return list_exam_results(tx, id, search, skip, limit + 1);
+        return list_exam_results(tx, id, {.search = search}, skip, limit + 1);
     };
     const auto found = co_await ctx.db.transact(body);
     const auto shape = [](const student_exam_result& t) { return site::json_of(t); };

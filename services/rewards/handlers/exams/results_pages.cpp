@@ -3,7 +3,6 @@
 #include "storage/exams/authoring.hpp"
 #include "storage/exams/results.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -17,28 +16,32 @@ namespace {
 
 constexpr int results_per_page = 50;
 
+// Names the part of the list: one student's row, to which the search leads, or a page.
+std::string list_query(const std::optional<base::uuid>& student, int skip)
+{
+    return student ? "?student=" + base::to_string(*student)
+                   : "?cursor=" + (skip > 0 ? std::to_string(skip) : "");
+}
+
 async::task<http::response> render_exam_results(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader query(request);
-    const auto search = site::validate_line(query.text("q").value_or(""), "q", 100);
+    const auto student = query.text("student", site::validate_uuid);
     const int skip = query.offset();
     const bool has_given = query.text("given").has_value();
     const site::page_translator tr(ctx.pages, who);
     const auto rights = rights_of(who);
     auto body = [&](db::transaction& tx) {
         const auto e = load_viewable_exam(tx, rights, id);
-        auto takers = list_exam_results(tx, id, search, skip, results_per_page + 1);
-        const auto page_query = [&](int first) {
-            return "?q=" + base::percent_encode(search) +
-                   (first > 0 ? "&cursor=" + std::to_string(first) : "");
-        };
+        auto takers = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
         auto data = exam_page_data(e, error);
-        data.update({{"search", search}, {"none", takers.empty()}, {"has_given", has_given},
-            {"place", page_query(skip)},
-            {"next",
-                site::drop_extra_row(takers, results_per_page) ? page_query(skip + results_per_page) : ""},
+        data.update({{"is_narrowed", student.has_value()}, {"none", takers.empty()}, {"has_given", has_given},
+            {"place", list_query(student, skip)},
+            {"next", site::drop_extra_row(takers, results_per_page)
+                         ? list_query(student, skip + results_per_page)
+                         : ""},
             {"edits", rights_of(who, site::right::course).can_edit(e.course_id)}});
         data["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
         for (const auto& t : takers) {
@@ -71,9 +74,8 @@ async::task<http::response> handle_grant_attempt(
     const auto call = site::form_idempotency_key(who, request, f);
     f.reject_unread_fields();
     site::query_reader query(request);
-    auto back_url = "/takers?given=1&q=" + base::percent_encode(query.text("q").value_or(""));
-    if (const int skip = query.offset(); skip > 0)
-        back_url += "&cursor=" + std::to_string(skip);
+    const auto back_url =
+        "/takers" + list_query(query.text("student", site::validate_uuid), query.offset()) + "&given=1";
     const auto by = who.as_actor(request);
     std::string path;
     auto body = [&](db::transaction& tx) {

@@ -15,7 +15,7 @@ constexpr db::statement select_holders{"rewards.holders", R"(
       c.shared_at is not null as is_shared, shown.name, coalesce((i.paper ->> 'date')::timestamptz, c.earned_at) as completed_at,
       coalesce(i.paper ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
     from (select certificate_id, design_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
-        withdrawn_at, withdrawn_reason, name as typed_name from rewards.certificates) c
+        withdrawn_at, withdrawn_reason, name as typed_name, name_key from rewards.certificates) c
     join rewards.designs d using (design_id)
     join accounts.v_emails e using (user_id)
     join accounts.v_names n using (user_id)
@@ -26,11 +26,12 @@ constexpr db::statement select_holders{"rewards.holders", R"(
       and ($2::uuid is null or c.certificate_id = $2) and ($3::uuid is null or c.design_id = $3)
       and ($4::uuid is null or c.user_id = $4) and ($5::text is null or c.state = $5)
       and ($6::text is null or upper(c.code) = upper($6)
-        or strpos(lower(concat_ws(' ', shown.name, n.last_name, n.first_name, e.email) collate "und-x-icu"),
-          lower($6 collate "und-x-icu")) > 0)
+        or accounts.search_matches(coalesce(i.name_key, c.name_key), $6)
+        or c.user_id in (select user_id from accounts.v_search_keys where accounts.search_matches(search_key, $6)))
       and ($7::timestamptz is null or c.earned_at >= $7)
       and ($8::timestamptz is null or (c.earned_at, c.certificate_id) < ($8, $9::uuid))
-    order by c.earned_at desc, c.certificate_id desc limit $10)"};
+    order by c.earned_at desc, c.certificate_id desc limit $10)",
+    false}; // planned per call, for search_matches()
 
 constexpr db::statement select_holder_counts{"rewards.holder_counts", R"(
     select design_id, count(*) filter (where c.state = 'issued') as issued,

@@ -60,9 +60,11 @@ constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
       join (select user_id, trim(n.first_name || ' ' || n.last_name) as name,
               case when e.email not like '%.invalid' then e.email end as email
             from accounts.v_names n join accounts.v_emails e using (user_id)) p using (user_id)
-      where strpos(lower(p.name || ' ' || coalesce(p.email, '') collate "und-x-icu"), lower($2 collate "und-x-icu")) > 0
+      where ($5::uuid is null or user_id = $5) and ($2 = ''
+        or user_id in (select user_id from accounts.v_search_keys where accounts.search_matches(search_key, $2)))
       order by last_started_at desc, user_id offset $3 limit $4) page
-    order by last_started_at desc, user_id)"};
+    order by last_started_at desc, user_id)",
+    false}; // planned per call, for search_matches()
 
 constexpr db::statement upsert_granted_attempt{"rewards.upsert_granted_attempt", R"(
     insert into rewards.given_tries as g (exam_id, user_id, tries)
@@ -104,9 +106,10 @@ exam_totals load_exam_totals(db::transaction& tx, const base::uuid& exam_id)
 }
 
 std::vector<student_exam_result> list_exam_results(
-    db::transaction& tx, const base::uuid& exam_id, const std::string& search, int skip, int limit)
+    db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& only, int skip, int limit)
 {
-    return db::read_all<student_exam_result>(tx.exec(select_exam_takers, exam_id, search, skip, limit));
+    return db::read_all<student_exam_result>(
+        tx.exec(select_exam_takers, exam_id, only.search, skip, limit, only.user_id));
 }
 
 int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who, const exam& e,

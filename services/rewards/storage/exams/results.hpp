@@ -47,9 +47,15 @@ struct student_exam_result
 BOOST_DESCRIBE_STRUCT(student_exam_result, (),
     (user_id, name, email, sittings, best_percent, is_passed, is_sitting, tries_left, last_started_at))
 
-// The latest first. `search` is a part of a name or an email; empty: everybody.
+struct exam_taker_filter
+{
+    std::string search{}; // a part of a name or an email; empty: everybody
+    std::optional<base::uuid> user_id{};
+};
+
+// The latest first.
 std::vector<student_exam_result> list_exam_results(
-    db::transaction& tx, const base::uuid& exam_id, const std::string& search, int skip, int limit);
+    db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& only, int skip, int limit);
 
 // Gives a taker one more attempt, ends the pause, and notifies them. Returns the attempts that are left. One
 // transaction with the notification and the audit row. Throws request_error: not_found for somebody who has not taken

@@ -48,27 +48,6 @@ navigation_entry builtin_entry(std::string_view path, std::string_view title, si
     return {std::string(path), std::string(title), open_to, needs, place};
 }
 
-// In the order in which each place shows them.
-std::vector<navigation_entry> all_menu_entries(const gateway& g)
-{
-    using site::right;
-    using enum menu_location;
-    std::vector<navigation_entry> out{builtin_entry("/admin", say("Today"), right::member, today),
-        builtin_entry("/admin/grants", say("Video unlocks"), right::students, today),
-        builtin_entry("/admin/students", say("Contacts"), right::students, contacts),
-        builtin_entry("/admin/questions", say("Questions"), right::students, contacts),
-        builtin_entry("/admin/courses", say("Courses"), right::member, courses),
-        builtin_entry("/admin/numbers", say("Analytics"), right::students, analytics),
-        builtin_entry("/admin/school", say("School"), right::owner, settings, audience::admins),
-        builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
-        builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};
-    out.insert(out.end(), g.navigation.begin(), g.navigation.end());
-    out.push_back(builtin_entry("/admin/calendar", say("Access expiry"), right::students, contacts));
-    out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
-    out.push_back(builtin_entry(health_path, say("Health"), right::students, settings));
-    return out;
-}
-
 bool entry_has_content(const gateway& g, const site::visitor& who, const navigation_entry& e)
 {
     const auto permissions = rights_of(who, e.needs);
@@ -101,6 +80,26 @@ nlohmann::json entry_link(
 }
 
 } // namespace
+
+std::vector<navigation_entry> all_menu_entries(const gateway& g)
+{
+    using site::right;
+    using enum menu_location;
+    std::vector<navigation_entry> out{builtin_entry("/admin", say("Today"), right::member, today),
+        builtin_entry("/admin/grants", say("Video unlocks"), right::students, today),
+        builtin_entry("/admin/students", say("Contacts"), right::students, contacts),
+        builtin_entry("/admin/questions", say("Questions"), right::students, contacts),
+        builtin_entry("/admin/courses", say("Courses"), right::member, courses),
+        builtin_entry("/admin/numbers", say("Analytics"), right::students, analytics),
+        builtin_entry("/admin/school", say("School"), right::owner, settings, audience::admins),
+        builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
+        builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};
+    out.insert(out.end(), g.navigation.begin(), g.navigation.end());
+    out.push_back(builtin_entry("/admin/calendar", say("Access expiry"), right::students, contacts));
+    out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
+    out.push_back(builtin_entry(health_path, say("Health"), right::students, settings));
+    return out;
+}
 
 bool may_open_menu_entry(const site::visitor& who, const navigation_entry& entry)
 {

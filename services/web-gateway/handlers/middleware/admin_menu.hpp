@@ -9,11 +9,15 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <string_view>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
 // The one page that answers "does it work?".
 inline constexpr std::string_view health_path = "/admin/trouble";
+
+// For all readers, in the order in which each place shows them.
+std::vector<slices::navigation_entry> all_menu_entries(const gateway& g);
 
 // Whether the entry's route lets this person in. False for the entries of students.
 bool may_open_menu_entry(const site::visitor& who, const slices::navigation_entry& entry);

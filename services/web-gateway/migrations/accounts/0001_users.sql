@@ -57,7 +57,8 @@ end $$;
 -- LIKE patterns, of which a key must match one, for the query's nth longest word. Null: there is no such word. Each
 -- tolerance accepts what those before it do.
 --   exact: a whole word; spelling: in any spelling; prefix: the beginning of a word;
---   part: three or more characters anywhere; typo: with one wrong letter, or in the wrong keyboard layout.
+--   part: three or more characters anywhere; typo: with one wrong letter, or in the wrong keyboard layout;
+--   half: with the first or the second half of the word, one of which any typo leaves intact.
 create function search_patterns(query text, nth integer, tolerance text) returns text[]
 language plpgsql immutable strict parallel safe as $$
 declare
@@ -69,6 +70,9 @@ declare
     ending text := case when tolerance in ('exact', 'spelling') then ' %' else '%' end;
     patterns text[];
 begin
+    if nth > 1 and query !~ '\s' then
+        return null;
+    end if;
     select w, latin into typed, word
     from regexp_split_to_table(left(query, 200), '\s+') w,
         accounts.transliterate(ltrim(btrim(w, ',;"«»“”()<>'), '@')) latin
@@ -76,9 +80,9 @@ begin
     if not found then
         return case when nth = 1 then '{}'::text[] end;
     end if;
-    patterns := array[case when tolerance in ('part', 'typo') and word !~ '^[a-z0-9]{1,2}$' then '%' else '% ' end
+    patterns := array[case when tolerance in ('part', 'typo', 'half') and word !~ '^[a-z0-9]{1,2}$' then '%' else '% ' end
         || regexp_replace(word, '[%_\\]', '\\\&', 'g') || ending];
-    if tolerance = 'typo' then
+    if tolerance in ('typo', 'half') then
         typed := translate(lower(typed collate "und-x-icu"), latin_keys || cyrillic_keys || 'іїє', cyrillic_keys || latin_keys || 's]''');
         patterns := patterns || accounts.search_patterns(typed, 1, 'prefix');
     end if;
@@ -88,9 +92,16 @@ begin
         return patterns;
     end if;
     patterns := patterns || ('% ' || folded || ending);
-    if tolerance = 'typo' and length(folded) between 4 and 20 then
+    if length(folded) not between 4 and 20 then
+        return patterns;
+    end if;
+    ending := case when length(folded) < 6 then ' %' else '%' end; -- Too many words begin almost like a short one.
+    if tolerance = 'half' then
+        patterns := patterns || array['% ' || left(folded, (length(folded) - 1) / 2) || '%',
+            '%' || right(folded, length(folded) / 2) || ending];
+    elsif tolerance = 'typo' then
         patterns := patterns || array(
-            select distinct '% ' || left(folded, i - 1) || rest || case when length(folded) < 6 then ' %' else '%' end
+            select distinct '% ' || left(folded, i - 1) || rest || ending
             from generate_series(1, length(folded)) i, unnest(array['_' || substr(folded, i + 1), substr(folded, i + 1),
                 '_' || substr(folded, i), substr(folded, i + 1, 1) || substr(folded, i, 1) || substr(folded, i + 2)]) rest);
     end if;
@@ -98,12 +109,15 @@ begin
 end $$;
 
 -- Whether the key has the query's four longest words, in any order. The planner inlines this, and computes the patterns
--- once if the statement is planned per call. Only the longest word goes to the index, which would otherwise be scanned
--- for each combination of patterns.
+-- once if the statement is planned per call. The index is scanned once for each combination of patterns. So it gets only
+-- two words, and of two words with typos only their halves. IS TRUE and IS NOT FALSE hide a condition from it.
 create function search_matches(key text, query text, tolerance text default 'part') returns boolean
 language sql immutable parallel safe
-return key like any (search_patterns(query, 1, tolerance))
-    and (search_patterns(query, 2, tolerance) is null or (key like any (search_patterns(query, 2, tolerance))) is true)
+return key like any (search_patterns(query, 1, case when tolerance = 'typo' and query ~ '\s' then 'half' else tolerance end))
+    and (search_patterns(query, 2, tolerance) is null
+        or key like any (search_patterns(query, 2, case when tolerance = 'typo' then 'half' else tolerance end)))
+    and (tolerance <> 'typo' or query !~ '\s' or (key like any (search_patterns(query, 1, tolerance))
+        and key like any (search_patterns(query, 2, tolerance))) is not false)
     and (search_patterns(query, 3, tolerance) is null or (key like any (search_patterns(query, 3, tolerance))) is true)
     and (search_patterns(query, 4, tolerance) is null or (key like any (search_patterns(query, 4, tolerance))) is true);
 

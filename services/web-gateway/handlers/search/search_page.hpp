@@ -1,0 +1,11 @@
+// The results of the search box that every staff page has.
+#pragma once
+
+#include "handlers/middleware/page_auth.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /admin/search?q=: the first results of each kind. With `kind`, all of that kind.
+async::task<http::response> search_page(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

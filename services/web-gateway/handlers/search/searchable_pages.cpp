@@ -1,0 +1,98 @@
+#include "handlers/search/searchable_pages.hpp"
+
+#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/proxy/upstream_client.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/search/search.hpp"
+
+#include "coursegate/site/pages.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct builtin_page
+{
+    std::string_view path;
+    std::string_view title;
+    site::right needs;
+};
+
+constexpr auto builtin_subpages = std::to_array<builtin_page>({
+    {"/admin/students/import", say("Import students"), site::right::owner},
+    {"/profile", say("Profile"), site::right::member},
+    {"/profile/second-factor", say("Two-factor authentication"), site::right::member},
+});
+
+// Their paths follow the course's.
+constexpr auto builtin_course_tabs = std::to_array<builtin_page>({
+    {"/media", say("Videos"), site::right::course},
+    {"/links", say("Links for Stepik"), site::right::course},
+    {"/rules", say("Access rules"), site::right::course},
+    {"/subscription", say("Subscription"), site::right::course},
+    {"/free-lessons", say("Free lessons"), site::right::course},
+    {"/team", say("Team"), site::right::member},
+});
+
+bool may_open_daemon_page(const gateway& g, const site::visitor& who, const std::string& path)
+{
+    if (g.upstreams != nullptr)
+        for (const auto& daemon : g.upstreams->daemons())
+            for (const auto& r : daemon.routes)
+                if (r.method == "GET" && r.path == path)
+                    return may_open_menu_entry(who, {path, {}, r.open_to, r.needs});
+    return false;
+}
+
+} // namespace
+
+std::vector<searchable_page> list_searchable_pages(
+    db::transaction& tx, const gateway& g, const site::visitor& who)
+{
+    std::vector<searchable_page> out;
+    const auto page_titled = [&](std::string_view english) {
+        const auto title = g.pages.text(who.language, english);
+        return searchable_page{title, title + " " + std::string(english), {}};
+    };
+    const auto add_page = [&](std::string_view english, std::string_view path) {
+        out.emplace_back(page_titled(english)).links.push_back({std::string(path), {}});
+    };
+    const auto courses = list_courses(tx);
+    const auto add_course_tab = [&](const slices::navigation_entry& tab, const std::string& after_id) {
+        const auto may = rights_of(who, tab.needs);
+        auto& page = out.emplace_back(page_titled(tab.title));
+        for (const auto& c : courses)
+            if (tab.open_to == slices::audience::staff ? may.can_view(c.id) : may.can_edit(c.id))
+                page.links.push_back({tab.path + std::to_string(c.id) + after_id, c.name()});
+    };
+
+    for (auto entry : all_menu_entries(g)) {
+        if (!may_open_menu_entry(who, entry) || entry.place == slices::menu_location::health)
+            continue;
+        if (entry.place == slices::menu_location::course) {
+            entry.path += "?course=";
+            add_course_tab(entry, "");
+            continue;
+        }
+        add_page(entry.title, entry.path);
+        if (entry.place == slices::menu_location::create) {
+            const auto create = page_titled(say("Create"));
+            out.back().title = create.title + " › " + out.back().title;
+            out.back().words += " " + create.words;
+        }
+    }
+    for (const auto& page : builtin_subpages)
+        if (rights_of(who, page.needs).is_staff())
+            add_page(page.title, page.path);
+    for (const auto& page : list_staff_subpages(tx))
+        if (may_open_daemon_page(g, who, page.path))
+            add_page(page.page_name, page.path);
+    for (const auto& tab : builtin_course_tabs)
+        add_course_tab({"/admin/courses/", std::string(tab.title), slices::audience::staff, tab.needs},
+            std::string(tab.path));
+    return out;
+}
+
+} // namespace coursegate::web_gateway
