@@ -87,14 +87,15 @@ function(coursegate_lib name)
 endfunction()
 
 # coursegate_embed_pages(TARGET [ASSET…]): pages/templates/*.html and pages/assets/* of the folder become part of it, as libs/site reads them,
-# and so do the shared partials of libs/site/templates, and assets that the build makes.
+# and so do the shared partials and stylesheets of libs/site, and assets that the build makes.
 function(coursegate_embed_pages target)
   file(GLOB page_files CONFIGURE_DEPENDS pages/templates/*.html pages/assets/*)
   list(APPEND page_files ${ARGN})
   if(NOT page_files)
     return()
   endif()
-  file(GLOB shared_parts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/libs/site/templates/*.part.html)
+  file(GLOB shared_parts CONFIGURE_DEPENDS
+    ${CMAKE_SOURCE_DIR}/libs/site/templates/*.part.html ${CMAKE_SOURCE_DIR}/libs/site/assets/*)
   list(APPEND page_files ${shared_parts})
   set(embedded ${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp)
   set(embed ${CMAKE_SOURCE_DIR}/libs/site/embed.cmake)
