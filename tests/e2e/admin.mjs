@@ -77,8 +77,8 @@ await onEachScreen(site, async (page, screen) => {
 
   await page.goto(`${site}/admin/numbers?course=${course}`);
   await page.getByText('Unlocked but never watched').waitFor();
-  await page.getByText('By lesson').first().click();
-  await page.getByText('Videos unlocked per day').click();
+  await page.locator('#lessons summary').click();
+  await page.locator('#unlocks-table summary').click();
   await checkPage('numbers');
   await page.getByRole('link', { name: / enrolled$/ }).click();
   await page.getByRole('heading', { name: 'Enrolled' }).waitFor();

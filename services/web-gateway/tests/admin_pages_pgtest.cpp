@@ -226,31 +226,34 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
     testkit::avoid_midnight();
     CHECK(s.support.get("/admin/grants")
             .contains("No videos have been unlocked yet for lessons passed today."));
-    const auto now = base::now(); // of all, or an hour could begin among them
-    auto fill = [&]() -> async::task<void> {
-        for (int i = 1; i <= 100; ++i) {
-            const auto e = s.grant_issued_event(base::to_string(base::new_uuid()), s.anna, 5, i * 1s, now);
-            co_await s.append_event(e);
-        }
-        const auto hers = s.grant_issued_event(base::to_string(base::new_uuid()), s.boris, 6, 500s);
-        co_await s.append_event(hers);
-    };
-    s.g.run(fill);
+    // One statement, or an hour could begin among them. The last rows waited longer, but not today.
+    s.g.sql(R"(
+    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, state, lane, passed_after, confirmed_at)
+    select gen_random_uuid(), gen_random_uuid(), course, 501, 'confirmed', 'fresh', at - took * interval '1 s', at
+    from (select 5 as course, n as took, now() as at from generate_series(1, 100) n
+      union all values (6, 500, now()), (5, 600, now() - interval '10 days'), (5, 1200, now() - interval '40 days')) g)");
     const auto page = s.support.get("/admin/grants?course=5");
     CHECK(page.contains("<strong>50 s</strong>"));
     CHECK(page.contains("<strong>95 s</strong>"));
     CHECK(page.contains("<strong>99 s</strong>"));
     CHECK(page.contains("<strong>100 videos</strong>"));
-    CHECK(page.contains("<svg class=\"chart\" viewBox=\"0 0 240 60\""));
-    CHECK(page.contains("<td class=\"number\">100</td><td class=\"number\">50 s</td>"));
+    CHECK(page.contains("<td class=\"number\">50 s</td><td class=\"number\">95 s</td>"));
+    const auto today = s.support.get("/admin/numbers?course=5&days=1");
+    CHECK(today.contains("<span>Median unlock time</span> <strong>50 s</strong>"));
+    CHECK(today.contains("<span>95th percentile</span> <strong>95 s</strong>"));
+    CHECK(s.support.get("/admin/numbers?course=5")
+            .contains("<strong>51 s</strong> <span class=\"facts\">Previous period: 20 min</span>"));
+    CHECK(s.support.get("/admin/numbers?course=5&days=365").contains("<strong>102 videos</strong>"));
+    CHECK(s.support.get("/admin/numbers?course=5&days=2").status == 400);
     const auto times = s.g.call("GET", "/v1/grants/times?course=5");
     CHECK(times.at("/today/count") == "100");
     CHECK(times.at("/today/p95").starts_with("95"));
     CHECK(times.size("/hours") == 1);
     CHECK_FALSE(s.author.get("/admin/grants").contains("95th percentile"));
-    CHECK(s.author.get("/admin/trouble").contains("1 video. Median unlock time: 8 min."));
-    s.g.sql("update accounts.feed set event = jsonb_set(event, '{data,lane}', '\"backfill\"') where "
-            "course_id = 6");
+    CHECK(s.author.get("/admin/trouble")
+            .contains("1 video. Median unlock time: 8 min. 95th percentile: 8 min."));
+    CHECK(s.author.get("/admin/numbers?days=1").contains("<strong>8 min</strong>"));
+    s.g.sql("update fixture.v_grants set lane = 'backfill' where course_id = 6");
     CHECK(s.author.get("/admin/trouble")
             .contains("No videos have been unlocked yet for lessons passed today."));
 }
@@ -418,7 +421,7 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     CHECK(page.contains("show=enrolled\">2 enrolled</a>"));
     CHECK(page.contains("show=active\">1 active in the last 7 days</a>"));
     CHECK(page.contains("Unlocked but never watched: Hello, Loops"));
-    CHECK(page.contains("show=passed&amp;lesson=501\">2</a><progress max=\"2\" value=\"2\""));
+    CHECK(page.contains("show=passed&amp;lesson=501\">2</a>"));
     CHECK(page.contains("unlocked for 2 people, no views"));
     CHECK(page.contains("2 more lessons that no one has reached yet"));
     const auto today = s.g.query_value("select to_char(now() at time zone 'UTC', 'YYYY-MM-DD')");
@@ -461,30 +464,42 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     CHECK(s.g.count_rows("accounts.watched") == 0);
 }
 
-TEST_CASE("the funnel shows how far students get and where inactive ones dropped off")
+TEST_CASE("analytics name the three lessons at which most students stop, and compare cohorts")
 {
     admin_fixture s;
     // 20 have enrolled: 4 never began, 6 passed the first lesson alone, 7 the second one, 3 the last. Of each the odd ones are gone.
     s.g.sql(R"(
     delete from fixture.v_enrolments; delete from fixture.v_lesson_state;
-    insert into fixture.v_enrolments select 5, 1000 + n, now() - interval '60 days',
+    insert into fixture.v_enrolments select 5, 1000 + n, now() - (case when n <= 8 then 10 else 45 end) * interval '1 day',
       now() - (case n % 2 when 1 then 30 else 1 end) * interval '1 day', now(), now(), false from generate_series(1, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 501, true, 3, 3, '{}', now(), now(), now(), false from generate_series(5, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 502, true, 5, 5, '{}', now(), now(), now(), false from generate_series(11, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 504, true, 2, 2, '{}', now(), now(), now(), false from generate_series(18, 20) n)");
     const auto page = s.support.get("/admin/numbers?course=5");
-    CHECK(page.contains("<span class=\"step\">Enrolled</span> <strong>20</strong>"));
-    CHECK(page.contains("<span class=\"step\">Basics</span> <strong>16</strong>"));
-    CHECK(page.contains("<span class=\"step\">Passed the last lesson</span> <strong>3</strong>"));
-    CHECK(page.contains("show=gone\">2 are inactive</a>")); // and never began
-    CHECK(page.contains("lesson=504\">dropped off: 4 of 10</a>"));
-    CHECK(page.contains("lesson=502\">dropped off: 3 of 16</a>"));
-    const auto people = s.support.get("/admin/numbers/students?course=5&show=gone&lesson=504");
-    CHECK(people.contains("Dropped off at “Tasks”"));
-    CHECK(people.contains("<td>1011</td>"));
-    CHECK_FALSE(people.contains("<td>1012</td>")); // seen yesterday
-    CHECK_FALSE(people.contains("<td>1019</td>")); // passed it
-    CHECK(s.support.get("/admin/numbers/students?course=5&show=gone").contains("<td>1003</td>"));
+    const auto place_of = [&](const std::string& lesson, const std::string& figures) {
+        return page.text.find("audience=stopped_at:" + lesson + "&amp;course=5\">Stopped here: " + figures);
+    };
+    CHECK(place_of("504", "7 of 10 (70%)") < place_of("502", "6 of 16 (38%)"));
+    CHECK(place_of("502", "6 of 16 (38%)") < place_of("501", "4 of 20 (20%)"));
+    CHECK(place_of("501", "4 of 20 (20%)") != std::string::npos);
+    CHECK(page.contains("Inactive for two weeks: 4."));
+    CHECK(
+        s.g.query_value("select string_agg(lesson_id || ':' || n, ' ' order by lesson_id) from ("
+                        "select lesson_id, count(*) as n from accounts.stopped_students(5) group by 1) l") ==
+        "501:4 502:6 504:7");
+    // The first lesson: everybody, the eight who enrolled in the period, and the twelve of the one before.
+    CHECK(page.contains("<td class=\"number\">16 (80%)</td><td class=\"number\">4 (50%)</td>"
+                        "<td class=\"number\">12 (100%)</td>"));
+
+    // Only those who have an account can be messaged, and support staff message nobody.
+    CHECK(page.contains("cannot be messaged: 7."));
+    s.g.sql("update accounts.users set stepik_user_id = 1011 where id = '" + s.anna + "'");
+    CHECK_FALSE(s.support.get("/admin/numbers?course=5").contains("/admin/write"));
+    s.g.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) select user_id, role, 5 from accounts.user_roles"
+        " where role = 'author' and course_id = 6");
+    CHECK(s.author.get("/admin/numbers?course=5")
+            .contains("/admin/write?audience=stopped_at:504&amp;course=5\">Message (1)"));
 }
 
 TEST_CASE("analytics list the students behind a figure, and CSV exports are safe from formula injection")

@@ -82,7 +82,7 @@ TEST_CASE("Today shows daily activity, students who need help and recently passe
     CHECK(page.contains("video failed to unlock"));
     CHECK(page.contains("href=\"https://stepik.org/users/77\">Stepik student 77</a></p><p>Hello</p>"));
     CHECK_FALSE(page.contains("Stepik student 78"));
-    CHECK(page.contains("3 lessons</title>")); // today's point in the 30-day chart
+    CHECK(page.contains("Lessons passed: 3</title>")); // today's point in the 30-day chart
 
     const auto other = s.clara.get("/admin");
     CHECK(other.contains("Today no students have been active yet"));

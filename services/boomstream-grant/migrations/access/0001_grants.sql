@@ -72,7 +72,7 @@ create index grants_unfinished on grants (course_id, lane) where state in ('want
 -- A course's statistics count v_grants from these two alone, so they repeat the view's condition.
 create index grants_confirmed on grants (course_id, lesson_id, user_id)
     where state = 'confirmed' and entitled_by is distinct from 'canary';
-create index grants_by_confirmation on grants (course_id, confirmed_at)
+create index grants_by_confirmation on grants (course_id, confirmed_at) include (lane, passed_after)
     where confirmed_at is not null and entitled_by is distinct from 'canary';
 -- Finds grants whose entitlement may have ended while a Boomstream call was in flight.
 create index grants_to_look_at_again on grants (user_id) where entitled_by is not null and (state = 'asked' or closing);

@@ -3,7 +3,8 @@
 #include "domain/errors.hpp"
 #include "handlers/middleware/json_serializers.hpp"
 #include "handlers/middleware/staff_auth.hpp"
-#include "handlers/operations/funnel.hpp"
+#include "handlers/operations/drop_off_chart.hpp"
+#include "handlers/operations/unlock_latency.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/operations/analytics.hpp"
@@ -15,6 +16,7 @@
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
+#include "coursegate/site/report_period.hpp"
 #include "coursegate/site/request_reader.hpp"
 
 #include <nlohmann/json.hpp>
@@ -25,7 +27,6 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::string_view section = "/admin/numbers";
-constexpr int days_shown = 30;
 constexpr int rows_per_page = 100;
 constexpr int rows_per_chunk = 1000; // of a file
 
@@ -47,8 +48,7 @@ struct analytics_builder : page_translator
         return t ? page_translator::format_time(*t) : std::string();
     }
 
-    nlohmann::json page_json(
-        const course& c, const course_stats& n, const std::vector<base::time_point>& days) const
+    nlohmann::json page_json(const course& c, const course_stats& n) const
     {
         const auto id = std::to_string(c.id);
         nlohmann::json out;
@@ -61,7 +61,7 @@ struct analytics_builder : page_translator
         int untouched = 0;
         for (const auto& l : n.lessons)
             if (l.passed + l.opened + l.watched > 0)
-                out["lessons"].push_back(lesson_json(id, n, l));
+                out["lessons"].push_back(lesson_json(id, l));
             else
                 ++untouched;
         if (untouched > 0)
@@ -70,13 +70,25 @@ struct analytics_builder : page_translator
         out["no_lessons"] = n.lessons.empty();
         out["any_lessons"] = !out["lessons"].empty();
         add_video_stats(out, n);
-        add_daily_stats(out, id, n, days);
         return out;
     }
 
-    std::string title_of(const lesson_stats& l) const
+    // null: nothing was unlocked in either period.
+    nlohmann::json unlocks_chart_json(std::int64_t course_id, const site::report_period& period,
+        const std::vector<int>& unlocks, const std::vector<int>& previous) const
     {
-        return l.title.empty() ? std::to_string(l.lesson_id) : l.title;
+        if (std::ranges::max(unlocks) == 0 && std::ranges::max(previous) == 0)
+            return nullptr;
+        auto chart = site::period_chart(
+            *this, period, "unlocks", text(say("Videos unlocked")), site::count_scale(*this));
+        if (std::ssize(unlocks) == period.days) // the list has no filter by hour or week
+            for (std::size_t i = 0; i < unlocks.size(); ++i)
+                chart.points[i].path = "/admin/grants?course=" + std::to_string(course_id) +
+                                       "&day=" + format_iso_date(period.bounds[i], seen_by);
+        chart.series = {{text(say("This period")), site::chart_style::bars, {unlocks.begin(), unlocks.end()}},
+            {text(say("Previous period")), site::chart_style::comparison,
+                {previous.begin(), previous.end()}}};
+        return site::chart_json(chart);
     }
 
     std::string unwatched_text(const lesson_stats& l) const
@@ -87,19 +99,15 @@ struct analytics_builder : page_translator
 
 private:
     static constexpr int max_titles_listed = 3;
-    static constexpr int bar_width = 10;
-    static constexpr int chart_height = 60;
 
-    nlohmann::json lesson_json(const std::string& course, const course_stats& n, const lesson_stats& l) const
+    nlohmann::json lesson_json(const std::string& course, const lesson_stats& l) const
     {
         nlohmann::json out;
         out["lesson_id"] = l.lesson_id;
-        out["lesson_title"] = title_of(l);
+        out["lesson_title"] = l.name();
         out["module_title"] = l.module_title;
         out["passable"] = l.passable;
         out["passed"] = number(l.passed);
-        out["bar"] = l.passed;
-        out["whole"] = std::max({1, n.enrolled, l.passed});
         out["opened"] = number(l.opened);
         out["watched"] = number(l.watched);
         out["finished"] = number(l.finished);
@@ -124,50 +132,22 @@ private:
             begun += l.watched;
             finished += l.finished;
             if (l.is_unwatched() && ++unwatched_lessons <= max_titles_listed)
-                unwatched += (unwatched.empty() ? "" : ", ") + title_of(l);
+                unwatched += (unwatched.empty() ? "" : ", ") + l.name();
         }
         const auto whole = n.opened();
         if (whole == 0)
             return;
         auto& videos = out["videos"];
-        const auto add = [&](std::string_view what, int count) {
-            nlohmann::json one;
-            one["what"] = text(what);
-            one["count"] = number(count);
-            one["width"] = static_cast<int>(std::int64_t{std::min(count, whole)} * 1000 / whole);
-            videos["rows"].push_back(std::move(one));
-        };
-        add(say("Videos unlocked"), whole);
-        add(say("Video starts"), begun);
-        add(say("Watched to the end"), finished);
+        // Access can be revoked after watching, and such a video was unlocked, too.
+        const auto started = std::max(begun, finished);
+        videos["chart"] = site::funnel_json(*this,
+            {text(say("Video engagement")),
+                {{text(say("Videos unlocked")), std::max(whole, started)},
+                    {text(say("Video starts")), started}, {text(say("Watched to the end")), finished}}});
         if (unwatched_lessons > max_titles_listed)
             unwatched +=
                 " " + text(say("and {n} more"), {{"n", number(unwatched_lessons - max_titles_listed)}});
         videos["unwatched"] = unwatched;
-    }
-
-    void add_daily_stats(nlohmann::json& out, const std::string& course, const course_stats& n,
-        const std::vector<base::time_point>& days) const
-    {
-        const auto limit = std::max(1, *std::max_element(n.days.begin(), n.days.end()));
-        out["chart_width"] = n.days.size() * bar_width;
-        out["days"] = nlohmann::json::array();
-        out["any_days"] = std::any_of(n.days.begin(), n.days.end(), [](int grants) { return grants > 0; });
-        for (std::size_t i = n.days.size(); i-- > 0;) {
-            nlohmann::json one;
-            one["day"] = format_day(days[i]);
-            one["grants"] = number(n.days[i]);
-            one["any"] = n.days[i] > 0;
-            one["path"] = "/admin/grants?course=" + course + "&day=" + format_iso_date(days[i], seen_by);
-            const auto height =
-                n.days[i] == 0
-                    ? 0
-                    : std::max(1, static_cast<int>(std::int64_t{n.days[i]} * chart_height / limit));
-            one["x"] = i * bar_width + 1;
-            one["top"] = chart_height - height;
-            one["height"] = height;
-            out["days"].push_back(std::move(one));
-        }
     }
 };
 
@@ -176,12 +156,13 @@ struct analytics_view
     std::vector<course> courses; // those that the reader sees
     std::optional<web_gateway::course> chosen{};
     course_stats stats;
-    std::vector<lesson> structure;
     std::vector<last_passed> furthest;
+    std::vector<int> unlocks, previous_unlocks;
+    std::vector<latency_percentiles> latency, previous_latency;
 };
 
 analytics_view load_analytics_view(db::transaction& tx, const staff_rights& may,
-    const std::optional<std::int64_t>& course_id, const std::vector<base::time_point>& days)
+    const std::optional<std::int64_t>& course_id, const site::report_period& period)
 {
     analytics_view out;
     out.courses = list_visible_courses(tx, may);
@@ -189,8 +170,16 @@ analytics_view load_analytics_view(db::transaction& tx, const staff_rights& may,
         out.chosen = require_course(tx, *course_id, "course");
     else if (!out.courses.empty())
         out.chosen = out.courses.front();
-    if (out.chosen)
-        out.stats = load_course_stats(tx, out.chosen->id, days);
+    if (!out.chosen)
+        return out;
+    const auto id = out.chosen->id;
+    out.stats = load_course_stats(tx, id);
+    out.furthest = count_by_furthest_lesson(tx, id, period.previous_bounds.front(), period.bounds.front());
+    out.unlocks = count_unlocks(tx, id, period.bounds);
+    out.previous_unlocks = count_unlocks(tx, id, period.previous_bounds);
+    const live_filter of_course{.course_id = id};
+    out.latency = load_unlock_latency(tx, of_course, period.bounds);
+    out.previous_latency = load_unlock_latency(tx, of_course, period.previous_bounds);
     return out;
 }
 
@@ -200,15 +189,7 @@ struct segment_params
     student_segment segment = student_segment::enrolled;
     std::string show;
     std::optional<std::int64_t> lesson_id{};
-    std::optional<std::int64_t> module_id{}; // of `inactive`, where it names no lesson
     std::optional<std::int64_t> after{};
-
-    std::vector<std::int64_t> segment_lesson_ids(const std::vector<lesson>& structure) const
-    {
-        if (segment == student_segment::inactive)
-            return lessons_before_drop_off(structure, lesson_id, module_id);
-        return lesson_id ? std::vector{*lesson_id} : std::vector<std::int64_t>();
-    }
 };
 
 student_segment parse_segment(const std::string& show)
@@ -226,13 +207,9 @@ segment_params parse_segment_params(const http::request& request, const visitor&
     segment_params out;
     out.course_id = query.required_id("course");
     out.show = query.required_text("show");
-    out.segment = out.show == "gone" ? student_segment::inactive : parse_segment(out.show);
+    out.segment = parse_segment(out.show);
     if (out.segment == student_segment::passed)
         out.lesson_id = query.required_id("lesson");
-    if (out.segment == student_segment::inactive) {
-        out.lesson_id = query.id("lesson");
-        out.module_id = query.id("module");
-    }
     out.after = query.id("after");
     query.reject_unread_fields();
     require_can_view(who, out.course_id);
@@ -244,8 +221,6 @@ std::string segment_query_string(const segment_params& w)
     auto out = "?course=" + std::to_string(w.course_id) + "&show=" + w.show;
     if (w.lesson_id)
         out += "&lesson=" + std::to_string(*w.lesson_id);
-    if (w.module_id)
-        out += "&module=" + std::to_string(*w.module_id);
     return out;
 }
 
@@ -256,16 +231,9 @@ std::string segment_heading(
         return builder.text(say("Enrolled"));
     if (w.segment == student_segment::active)
         return builder.text(say("Active in the last 7 days"));
-    if (!w.lesson_id && !w.module_id)
-        return builder.text(say("Enrolled but not started"));
-    const auto found = std::find_if(lessons.begin(), lessons.end(),
-        [&](const lesson& l) { return w.lesson_id ? l.id == *w.lesson_id : l.module_id == *w.module_id; });
-    const auto title = found == lessons.end() ? std::to_string(w.lesson_id ? *w.lesson_id : *w.module_id)
-                       : w.lesson_id          ? found->name()
-                                              : found->module_title;
-    return builder.text(
-        w.segment == student_segment::passed ? say("Passed “{lesson}”") : say("Dropped off at “{lesson}”"),
-        {{"lesson", title}});
+    const auto found = std::ranges::find(lessons, *w.lesson_id, &lesson::id);
+    return builder.text(say("Passed “{lesson}”"),
+        {{"lesson", found == lessons.end() ? std::to_string(*w.lesson_id) : found->name()}});
 }
 
 // Those of the segment who have an account. Empty: no audience matches it.
@@ -289,25 +257,29 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
 {
     query_reader query(request);
     const auto course_id = query.id("course");
+    const auto days = site::read_period_days(query);
     query.reject_unread_fields();
     if (course_id)
         require_can_view(who, *course_id);
     const analytics_builder builder(g.pages, who);
-    const auto days = recent_day_starts(base::now(), days_shown, builder.seen_by);
+    const site::report_period period(days, builder.now(), builder.seen_by);
     const auto may = rights_of(who);
-    auto body = [&](db::transaction& tx) {
-        auto out = load_analytics_view(tx, may, course_id, days);
-        if (out.chosen) {
-            out.structure = load_course_lessons(tx, out.chosen->id);
-            out.furthest = count_by_furthest_lesson(tx, out.chosen->id);
-        }
-        return out;
-    };
+    auto body = [&](db::transaction& tx) { return load_analytics_view(tx, may, course_id, period); };
     const auto found = co_await g.db.snapshot(body);
-    auto data = found.chosen ? builder.page_json(*found.chosen, found.stats, days) : nlohmann::json::object();
+    auto data = nlohmann::json::object();
+    if (found.chosen) {
+        const auto id = found.chosen->id;
+        data = builder.page_json(*found.chosen, found.stats);
+        data["periods"] =
+            site::period_options_json(builder, days, std::string(section) + "?course=" + std::to_string(id));
+        data["drop_off"] = drop_off_json(builder, id, found.stats.lessons, found.furthest);
+        data["latency"] =
+            unlock_latency_json(g.pages, builder, period, found.latency, found.previous_latency);
+        data["unlocks"] = builder.unlocks_chart_json(id, period, found.unlocks, found.previous_unlocks);
+        data["may_message"] = may.can_edit(id);
+    }
     data["chosen_course"] = found.chosen.has_value();
-    if (found.chosen && !found.structure.empty())
-        data["funnel"] = funnel_json(builder, found.chosen->id, found.structure, found.furthest);
+    data["days"] = days;
     data["courses"] =
         course_filter_options(found.courses, found.chosen ? std::optional(found.chosen->id) : std::nullopt);
     data["several"] = found.courses.size() > 1;
@@ -321,30 +293,36 @@ async::task<http::response> analytics_csv(gateway& g, http::request& request, co
     const auto table = query.required_text("table");
     if (table != "lessons" && table != "days")
         throw invalid("table", "The value must be lessons or days.");
+    const auto day_count = site::read_period_days(query);
     query.reject_unread_fields();
     require_can_view(who, course_id);
     const analytics_builder builder(g.pages, who);
-    const auto days = recent_day_starts(base::now(), days_shown, builder.seen_by);
-    const auto may = rights_of(who);
-    const std::optional<std::int64_t> chosen = course_id;
-    auto body = [&](db::transaction& tx) { return load_analytics_view(tx, may, chosen, days); };
-    const auto found = co_await g.db.snapshot(body);
+    const auto days = recent_day_starts(base::now(), day_count, builder.seen_by);
+    course_stats stats;
+    std::vector<int> unlocks;
+    auto body = [&](db::transaction& tx) {
+        require_course(tx, course_id, "course");
+        if (table == "days")
+            unlocks = count_unlocks(tx, course_id, days);
+        else
+            stats = load_course_stats(tx, course_id);
+    };
+    co_await g.db.snapshot(body);
     const csv_writer csv(builder.seen_by.language);
     std::string out;
     if (table == "days") {
         out += csv.format_row({builder.text(say("Day")), builder.text(say("Access grants"))});
-        for (std::size_t i = 0; i < found.stats.days.size(); ++i)
-            out += csv.format_row(
-                {format_iso_date(days[i], builder.seen_by), std::to_string(found.stats.days[i])});
+        for (std::size_t i = 0; i < unlocks.size(); ++i)
+            out += csv.format_row({format_iso_date(days[i], builder.seen_by), std::to_string(unlocks[i])});
     }
     else {
         out += csv.format_row({builder.text(say("Module")), builder.text(say("Lesson")),
             builder.text(say("Passed")), builder.text(say("Have video access")), builder.text(say("Watched")),
             builder.text(say("Notes"))});
-        for (const auto& l : found.stats.lessons)
-            out += csv.format_row({l.module_title, builder.title_of(l),
-                l.passable ? std::to_string(l.passed) : "", std::to_string(l.opened),
-                std::to_string(l.watched), l.is_unwatched() ? builder.unwatched_text(l) : ""});
+        for (const auto& l : stats.lessons)
+            out += csv.format_row({l.module_title, l.name(), l.passable ? std::to_string(l.passed) : "",
+                std::to_string(l.opened), std::to_string(l.watched),
+                l.is_unwatched() ? builder.unwatched_text(l) : ""});
     }
     const auto by = who.as_actor(request);
     co_await audit_csv_export(g, by, course_id, table);
@@ -363,8 +341,8 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
             actions = site::audience_actions(tx, who, terms, params.course_id);
         of = require_course(tx, params.course_id, "course");
         lessons = load_course_lessons(tx, params.course_id);
-        return list_segment_students(tx, params.course_id, params.segment, params.segment_lesson_ids(lessons),
-            params.after, rows_per_page + 1);
+        return list_segment_students(
+            tx, params.course_id, params.segment, params.lesson_id, params.after, rows_per_page + 1);
     };
     auto found = co_await g.db.snapshot(body);
     const bool more = drop_extra_row(found, rows_per_page);
@@ -410,8 +388,8 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
     auto at = std::make_shared<segment_params>(params);
     auto more = [&g, at, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
         auto body = [&](db::transaction& tx) {
-            return list_segment_students(tx, at->course_id, at->segment,
-                at->segment_lesson_ids(load_course_lessons(tx, at->course_id)), at->after, rows_per_chunk);
+            return list_segment_students(
+                tx, at->course_id, at->segment, at->lesson_id, at->after, rows_per_chunk);
         };
         const auto rows = co_await g.db.transact(body);
         csv_chunk out;
@@ -439,10 +417,12 @@ async::task<http::response> analytics_route(gateway& g, api_call& c)
     query_reader query(c.request);
     query.reject_unread_fields();
     const reader in_utc;
-    const auto days = recent_day_starts(base::now(), days_shown, in_utc);
+    const auto days = recent_day_starts(base::now(), site::default_period_days, in_utc);
+    std::vector<int> unlocks;
     auto body = [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
-        return load_course_stats(tx, course_id, days);
+        unlocks = count_unlocks(tx, course_id, days);
+        return load_course_stats(tx, course_id);
     };
     const auto found = co_await g.db.snapshot(body);
     nlohmann::json out;
@@ -457,10 +437,10 @@ async::task<http::response> analytics_route(gateway& g, api_call& c)
             {"passed", l.passed}, {"opened", l.opened}, {"watched", l.watched}});
     }
     out["days"] = nlohmann::json::array();
-    for (std::size_t i = 0; i < found.days.size(); ++i) {
+    for (std::size_t i = 0; i < unlocks.size(); ++i) {
         nlohmann::json one;
         one["day"] = format_iso_date(days[i], in_utc);
-        one["grants"] = found.days[i];
+        one["grants"] = unlocks[i];
         out["days"].push_back(std::move(one));
     }
     co_return http::response::json(200, out);
@@ -471,15 +451,14 @@ async::task<http::response> segment_students_route(gateway& g, api_call& c)
     const auto course_id = path_id(c.request, "course_id");
     query_reader query(c.request);
     const auto which = parse_segment(query.text("show").value_or("enrolled"));
-    std::vector<std::int64_t> lessons;
-    if (which == student_segment::passed)
-        lessons.push_back(query.required_id("lesson"));
+    const auto lesson_id =
+        which == student_segment::passed ? std::optional(query.required_id("lesson")) : std::nullopt;
     const auto after = query.id("cursor"); // the last Stepik id
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
-        return list_segment_students(tx, course_id, which, lessons, after, limit + 1);
+        return list_segment_students(tx, course_id, which, lesson_id, after, limit + 1);
     };
     const auto found = co_await g.db.snapshot(body);
     const std::string table = which == student_segment::passed ? "passed" : "students";

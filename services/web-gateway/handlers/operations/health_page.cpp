@@ -281,7 +281,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
         return load_unlock_latency(tx, own, hours);
     };
     const auto times = co_await g.db.snapshot(body);
-    data["speed"] = unlock_latency_json(g.pages, tr.seen_by, times, hours);
+    data["speed"] = todays_unlock_latency_json(g.pages, tr, times);
     data["needs"] = nlohmann::json::array();
     for (const auto& f : found.problems)
         data["needs"].push_back(problem_json(tr, f, who, links));

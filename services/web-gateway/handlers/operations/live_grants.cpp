@@ -300,7 +300,7 @@ public:
             latency_sent_at_ = clock;
             out += format_event({}, "times",
                 g_.pages.render_partial("unlock_latency",
-                    unlock_latency_json(g_.pages, builder_.seen_by, times, hours), builder_.seen_by));
+                    todays_unlock_latency_json(g_.pages, builder_, times), builder_.seen_by));
         }
         if (!grants.empty() || !which.ids.empty())
             out += format_event(id, "grants", changed_rows_payload(which, grants, links, now));
@@ -358,7 +358,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     if (more)
         found.grants.pop_back();
 
-    auto data = unlock_latency_json(g.pages, builder.seen_by, found.times, hours);
+    auto data = todays_unlock_latency_json(g.pages, builder, found.times);
     data["rows"] = builder.rows_json(found.grants, found.links, now);
     data["none"] = found.grants.empty();
     data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site

@@ -12,8 +12,8 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/sse.hpp"
-#include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
+#include "coursegate/site/report_period.hpp"
 #include "coursegate/site/request_reader.hpp"
 
 #include <nlohmann/json.hpp>
@@ -98,29 +98,17 @@ nlohmann::json recent_passes_json(const page_translator& tr, const today_view& m
     return out;
 }
 
-// A line over the days, drawn in a box of `height` that is stretched to the page's width.
+// null: nobody has passed a lesson. The event log keeps 30 days, so there is no previous period.
 nlohmann::json daily_passes_chart_json(
-    const page_translator& tr, const std::vector<int>& passes, const std::vector<base::time_point>& days)
+    const page_translator& tr, const std::vector<int>& passes, const site::report_period& period)
 {
-    constexpr int step = 10;
-    constexpr int height = 100;
-    const auto limit = *std::max_element(passes.begin(), passes.end());
-    nlohmann::json out;
-    out["any"] = limit > 0;
-    out["most"] = tr.number(limit);
-    out["width"] = static_cast<int>(passes.size() - 1) * step;
-    out["first_day"] = tr.format_day(days.front());
-    std::string line;
-    out["days"] = nlohmann::json::array();
-    for (std::size_t i = 0; i < passes.size(); ++i) {
-        const auto x = static_cast<int>(i) * step;
-        const auto y = height - (limit > 0 ? passes[i] * (height - 4) / limit : 0);
-        line += (i == 0 ? "" : " ") + std::to_string(x) + "," + std::to_string(y);
-        out["days"].push_back({{"x", x - step / 2}, {"day", tr.format_day(days[i])},
-            {"passes", tr.plural(say("{n} lesson"), say("{n} lessons"), passes[i])}});
-    }
-    out["line"] = line;
-    return out;
+    if (std::ranges::max(passes) == 0)
+        return nullptr;
+    auto chart = site::period_chart(
+        tr, period, "passes", tr.text(say("Lessons passed in the last 30 days")), site::count_scale(tr));
+    chart.series = {
+        {tr.text(say("Lessons passed")), site::chart_style::bars, {passes.begin(), passes.end()}}};
+    return site::chart_json(chart);
 }
 
 // Sends only that something has changed: the page then fetches its content again, with all the checks of a
@@ -153,8 +141,8 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
 {
     query_reader(request).reject_unread_fields();
     const page_translator tr(g.pages, who);
-    const auto days = recent_day_starts(tr.now(), days_shown, tr.seen_by);
-    auto body = [&](db::transaction& tx) { return load_today_view(tx, who, tr, days); };
+    const site::report_period period(days_shown, tr.now(), tr.seen_by);
+    auto body = [&](db::transaction& tx) { return load_today_view(tx, who, tr, period.bounds); };
     const auto m = co_await g.db.snapshot(body);
 
     nlohmann::json data;
@@ -188,7 +176,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     data["sees_students"] = !m.agenda.courses.empty();
     data["passes"] = recent_passes_json(tr, m);
     data["no_passes"] = m.passes.empty();
-    data["chart"] = daily_passes_chart_json(tr, m.agenda.today.passes, days);
+    data["chart"] = daily_passes_chart_json(tr, m.agenda.today.passes, period);
     co_return render_admin_page(g, who, "/admin", "today", std::move(data));
 }
 

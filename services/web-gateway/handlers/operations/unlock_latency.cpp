@@ -9,52 +9,74 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cmath>
 
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr int bar_width = 10;
-constexpr int chart_height = 60;
-
-int bar_height(double value, double tallest)
+std::int64_t to_milliseconds(double seconds)
 {
-    return tallest > 0 ? std::max(1, static_cast<int>(value / tallest * chart_height)) : 1;
+    return std::max<std::int64_t>(0, std::llround(seconds * 1000));
+}
+
+std::string format_seconds(const pages& p, const page_translator& tr, double seconds)
+{
+    return format_duration(std::chrono::milliseconds(to_milliseconds(seconds)), p, tr.seen_by);
+}
+
+site::chart_series latency_series(std::string name, site::chart_style style,
+    const std::vector<latency_percentiles>& all, double latency_percentiles::* percentile)
+{
+    site::chart_series out{std::move(name), style};
+    for (const auto& t : all)
+        if (t.bar >= 0) {
+            out.values.resize(static_cast<std::size_t>(t.bar));
+            out.values.emplace_back(to_milliseconds(t.*percentile));
+        }
+    return out;
 }
 
 } // namespace
 
-nlohmann::json unlock_latency_json(const pages& p, const reader& seen_by,
-    const std::vector<latency_percentiles>& all, const std::vector<base::time_point>& hours)
+nlohmann::json unlock_latency_json(const pages& p, const page_translator& tr,
+    const site::report_period& period, const std::vector<latency_percentiles>& all,
+    const std::vector<latency_percentiles>& previous)
 {
-    const auto seconds = [&](double s) {
-        return format_duration(base::duration(static_cast<std::int64_t>(s * 1e6)), p, seen_by);
-    };
-    nlohmann::json out;
-    out["any"] = !all.empty();
+    nlohmann::json out{{"any", !all.empty()}, {"is_today", period.days == 1}};
     if (all.empty())
         return out;
-    out["half"] = out["p50"] = seconds(all.front().p50);
-    out["p95"] = seconds(all.front().p95);
-    out["p99"] = seconds(all.front().p99);
-    out["videos"] = p.text(seen_by.language, say("{n} video"), say("{n} videos"), all.front().count);
-    double tallest = 0;
-    for (const auto& t : all)
-        if (t.hour >= 0)
-            tallest = std::max(tallest, t.p95);
-    out["tallest"] = seconds(tallest);
-    out["chart_width"] = (hours.size() - 1) * bar_width;
-    out["hours"] = nlohmann::json::array();
-    for (const auto& t : all) {
-        if (t.hour < 0 || static_cast<std::size_t>(t.hour) + 1 >= hours.size())
-            continue;
-        const auto begins = hours[static_cast<std::size_t>(t.hour)];
-        out["hours"].push_back(
-            {{"hour", format_hour(begins, seen_by) + ":00"}, {"count", t.count}, {"p50", seconds(t.p50)},
-                {"p95", seconds(t.p95)}, {"p99", seconds(t.p99)}, {"x", t.hour * bar_width + 1},
-                {"high", bar_height(t.p95, tallest)}, {"high_top", chart_height - bar_height(t.p95, tallest)},
-                {"low", bar_height(t.p50, tallest)}, {"low_top", chart_height - bar_height(t.p50, tallest)}});
-    }
+    const auto& whole = all.front();
+    const auto add = [&](std::string_view title, double latency_percentiles::* percentile) {
+        out["metrics"].push_back(site::metric_json(tr.text(title), format_seconds(p, tr, whole.*percentile),
+            previous.empty()
+                ? ""
+                : site::previous_period_note(tr, format_seconds(p, tr, previous.front().*percentile))));
+    };
+    add(say("Median unlock time"), &latency_percentiles::p50);
+    add(say("95th percentile"), &latency_percentiles::p95);
+    add(say("99th percentile"), &latency_percentiles::p99);
+    out["videos"] = tr.plural(say("{n} video"), say("{n} videos"), whole.count);
+    out["metrics"].push_back(site::metric_json(tr.text(say("Measured on")), out["videos"]));
+    out["p50"] = format_seconds(p, tr, whole.p50);
+    out["p95"] = format_seconds(p, tr, whole.p95);
+    out["is_sample"] = whole.is_sample;
+
+    auto chart = site::period_chart(
+        tr, period, "latency", tr.text(say("Time to unlock a video")), site::duration_scale(p, tr));
+    chart.series = {
+        latency_series(tr.text(say("Median")), site::chart_style::bars, all, &latency_percentiles::p50),
+        latency_series(
+            tr.text(say("95th percentile")), site::chart_style::line, all, &latency_percentiles::p95),
+        latency_series(tr.text(say("Median in the previous period")), site::chart_style::comparison, previous,
+            &latency_percentiles::p50)};
+    out["chart"] = site::chart_json(chart);
     return out;
+}
+
+nlohmann::json todays_unlock_latency_json(
+    const pages& p, const page_translator& tr, const std::vector<latency_percentiles>& all)
+{
+    return unlock_latency_json(p, tr, site::report_period(1, base::now(), tr.seen_by), all, {});
 }
 
 async::task<http::response> unlock_latency_route(gateway& g, api_call& c)
@@ -80,10 +102,10 @@ async::task<http::response> unlock_latency_route(gateway& g, api_call& c)
     out["today"] = shape(found.empty() ? latency_percentiles() : found.front());
     out["hours"] = nlohmann::json::array();
     for (const auto& t : found) {
-        if (t.hour < 0 || static_cast<std::size_t>(t.hour) + 1 >= hours.size())
+        if (t.bar < 0)
             continue;
         auto one = shape(t);
-        one["from"] = base::to_iso8601(hours[static_cast<std::size_t>(t.hour)]);
+        one["from"] = base::to_iso8601(hours[static_cast<std::size_t>(t.bar)]);
         out["hours"].push_back(std::move(one));
     }
     co_return http::response::json(200, out);

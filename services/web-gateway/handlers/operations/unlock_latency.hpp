@@ -1,10 +1,10 @@
-// Today's latency from a passed lesson to its unlocked video, in percentiles and by hour.
+// The time from a passed lesson to its unlocked video, in percentiles. Analytics, Health and the API share it.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"
 #include "storage/operations/live_grants.hpp"
 
-#include "coursegate/site/pages.hpp"
+#include "coursegate/site/report_period.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -12,9 +12,13 @@
 
 namespace coursegate::web_gateway {
 
-// For templates/unlock_latency.part.html; `hours` comes from hours_of_today().
-nlohmann::json unlock_latency_json(const pages& p, const reader& seen_by,
-    const std::vector<latency_percentiles>& all, const std::vector<base::time_point>& hours);
+// For templates/unlock_latency.part.html. `previous` may be empty.
+nlohmann::json unlock_latency_json(const pages& p, const site::page_translator& tr,
+    const site::report_period& period, const std::vector<latency_percentiles>& all,
+    const std::vector<latency_percentiles>& previous);
+// The same for the bounds of hours_of_today(), without a comparison.
+nlohmann::json todays_unlock_latency_json(
+    const pages& p, const site::page_translator& tr, const std::vector<latency_percentiles>& all);
 
 // GET /v1/grants/times
 async::task<http::response> unlock_latency_route(gateway& g, api_call& c);

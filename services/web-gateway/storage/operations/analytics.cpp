@@ -9,7 +9,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(lesson_stats, (), (lesson_id, passable, has_video, passed, watched, finished))
-BOOST_DESCRIBE_STRUCT(last_passed, (), (lesson_id, people, gone))
+BOOST_DESCRIBE_STRUCT(
+    last_passed, (), (lesson_id, people, inactive, without_account, joined_now, joined_before))
 
 namespace {
 
@@ -57,7 +58,7 @@ constexpr db::statement select_opened{"access.count_opened_lessons", R"(
 
 constexpr db::statement select_days{"access.grants_per_day", R"(
     select width_bucket(confirmed_at, $2::timestamptz[]) as nth, count(*)::int as grants
-    from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1]
+    from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1] and confirmed_at < $3
     group by nth)"};
 
 constexpr db::statement select_enrolled{"learning.people_of_course", R"(
@@ -80,16 +81,13 @@ constexpr db::statement select_passed{"learning.select_passed", R"(
       and ($3::bigint is null or s.stepik_user_id > $3) order by s.stepik_user_id limit $4)"};
 
 constexpr db::statement select_furthest{"learning.furthest_lessons", R"(
-    select lesson_id, count(*)::int as people, (count(*) filter (where is_gone))::int as gone
-    from accounts.furthest_lessons($1) group by 1)"};
-
-constexpr db::statement select_inactive{"learning.people_gone", R"(
-    select e.stepik_user_id, null::timestamptz as passed_before, e.date_joined, e.last_viewed, u.id as user_id,
-      coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
+    select lesson_id, count(*)::int as people, (count(*) filter (where is_gone))::int as inactive,
+      (count(*) filter (where u.id is null))::int as without_account,
+      (count(*) filter (where date_joined >= $3))::int as joined_now,
+      (count(*) filter (where date_joined >= $2 and date_joined < $3))::int as joined_before
     from accounts.furthest_lessons($1) e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
       and (u.stepik_courses is null or $1 = any (u.stepik_courses))
-    where e.is_gone and e.lesson_id = any ($2::bigint[])
-      and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
+    group by 1)"};
 
 db::param timestamps_param(const std::vector<base::time_point>& all)
 {
@@ -104,8 +102,7 @@ int course_stats::opened() const
         lessons.begin(), lessons.end(), 0, [](int sum, const lesson_stats& l) { return sum + l.opened; });
 }
 
-course_stats load_course_stats(
-    db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& days)
+course_stats load_course_stats(db::transaction& tx, std::int64_t course_id)
 {
     course_stats out;
     const auto people_row = tx.exec(select_people, course_id)[0];
@@ -122,28 +119,31 @@ course_stats load_course_stats(
         l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
         out.lessons.push_back(std::move(l));
     }
-    out.days.assign(days.size() - 1, 0);
-    for (const auto& r : tx.exec(select_days, course_id, timestamps_param(days))) {
-        const auto nth = static_cast<std::size_t>(db::get<int>(r, "nth")); // from 1
-        if (nth >= 1 && nth <= out.days.size())
-            out.days[nth - 1] = db::get<int>(r, "grants");
-    }
     return out;
 }
 
-std::vector<last_passed> count_by_furthest_lesson(db::transaction& tx, std::int64_t course_id)
+std::vector<int> count_unlocks(
+    db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& bounds)
 {
-    return db::read_all<last_passed>(tx.exec(select_furthest, course_id));
+    std::vector<int> out(bounds.size() - 1);
+    for (const auto& r : tx.exec(select_days, course_id, timestamps_param(bounds), bounds.back()))
+        out.at(static_cast<std::size_t>(db::get<int>(r, "nth") - 1)) = db::get<int>(r, "grants");
+    return out;
+}
+
+std::vector<last_passed> count_by_furthest_lesson(db::transaction& tx, std::int64_t course_id,
+    base::time_point previous_start, base::time_point period_start)
+{
+    return db::read_all<last_passed>(tx.exec(select_furthest, course_id, previous_start, period_start));
 }
 
 std::vector<segment_student> list_segment_students(db::transaction& tx, std::int64_t course_id,
-    student_segment which, const std::vector<std::int64_t>& lessons, const std::optional<std::int64_t>& after,
-    int limit)
+    student_segment which, const std::optional<std::int64_t>& lesson_id,
+    const std::optional<std::int64_t>& after, int limit)
 {
     const auto rows =
-        which == student_segment::passed ? tx.exec(select_passed, course_id, lessons.at(0), after, limit)
-        : which == student_segment::inactive
-            ? tx.exec(select_inactive, course_id, lessons, after, limit)
+        which == student_segment::passed
+            ? tx.exec(select_passed, course_id, lesson_id, after, limit)
             : tx.exec(select_enrolled, course_id, which == student_segment::active, after, limit);
     return db::read_all<segment_student>(rows);
 }

@@ -27,6 +27,7 @@ struct lesson_stats
     int watched = 0;  // people who have begun to play it here
     int finished = 0; // people who have watched one of its videos to the end
 
+    std::string name() const { return title.empty() ? std::to_string(lesson_id) : title; }
     // The video is unlocked for some people, and nobody has watched it.
     bool is_unwatched() const { return opened > 0 && watched == 0; }
 };
@@ -37,31 +38,36 @@ struct course_stats
     int enrolled = 0;
     int active = 0;                    // seen on Stepik within seven days
     std::vector<lesson_stats> lessons; // in course order, without vanished lessons
-    std::vector<int> days;             // grants confirmed, one entry per day
 
     int opened() const; // videos, over all lessons
 };
 
-// `days`: the start of each day, and the end of the last.
-course_stats load_course_stats(
-    db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& days);
+course_stats load_course_stats(db::transaction& tx, std::int64_t course_id);
+
+// The grants that were confirmed between each two `bounds`.
+std::vector<int> count_unlocks(
+    db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& bounds);
 
 // How far students have come: how many passed this lesson and no later one.
 struct last_passed
 {
     std::int64_t lesson_id = 0; // 0: they have passed none
     int people = 0;
-    int gone = 0; // of these, not seen on Stepik for two weeks
+    // Of these:
+    int inactive = 0;        // not seen on Stepik for two weeks
+    int without_account = 0; // here, so nobody can message them
+    int joined_now = 0;      // enrolled at or after `period_start`
+    int joined_before = 0;   // enrolled between `previous_start` and `period_start`
 };
-std::vector<last_passed> count_by_furthest_lesson(db::transaction& tx, std::int64_t course_id);
+std::vector<last_passed> count_by_furthest_lesson(db::transaction& tx, std::int64_t course_id,
+    base::time_point previous_start, base::time_point period_start);
 
 // The students behind a figure.
 enum class student_segment
 {
     enrolled,
     active,
-    passed,   // a lesson
-    inactive, // as `last_passed` counts them
+    passed, // a lesson
 };
 
 struct segment_student
@@ -78,10 +84,9 @@ struct segment_student
 BOOST_DESCRIBE_STRUCT(
     segment_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before))
 
-// Ascending by Stepik id; `after` is the last id of the previous page. For `passed`, `lessons` holds that one lesson.
-// For `inactive`, it holds the lessons that the students passed last.
+// Ascending by Stepik id; `after` is the last id of the previous page. `lesson_id` is for `passed`.
 std::vector<segment_student> list_segment_students(db::transaction& tx, std::int64_t course_id,
-    student_segment which, const std::vector<std::int64_t>& lessons, const std::optional<std::int64_t>& after,
-    int limit);
+    student_segment which, const std::optional<std::int64_t>& lesson_id,
+    const std::optional<std::int64_t>& after, int limit);
 
 } // namespace coursegate::web_gateway

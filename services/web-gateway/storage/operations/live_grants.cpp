@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 BOOST_DESCRIBE_STRUCT(live_grant, (),
     (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
         revoke_reason, passed_after, seen_at, wanted_at, asked_at, confirmed_at, told_at, changed_at))
-BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (hour, count, p50, p95, p99))
+BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (bar, count, is_sample, p50, p95, p99))
 
 namespace {
 
@@ -41,21 +41,23 @@ constexpr db::statement select_affected{"access.touched_grants", R"(
     union select g.grant_id from unnest($5::uuid[], $6::bigint[], $7::bigint[]) as n (user_id, course_id, lesson_id)
       join access.v_grants g using (user_id, course_id, lesson_id))"};
 
-// Reads the event log, which is indexed by time, so the cost depends only on that day's events.
-constexpr db::statement select_times{"accounts.access_times", R"(
-    with today as (select (event->'data'->>'confirmed_at')::timestamptz as confirmed_at,
-        (event->'data'->>'passed_after')::timestamptz as passed_after
-      from accounts.feed where recorded_at >= ($1::timestamptz[])[1] and type = 'grant_issued'
-        and ($2::bigint[] is null or course_id = any ($2)) and ($3::bigint is null or course_id = $3)
-        and event->'data'->>'lane' = 'fresh'),
-      took as (select width_bucket(confirmed_at, $1) - 1 as hour,
-        extract(epoch from confirmed_at - passed_after)::double precision as seconds
-      from today where passed_after is not null and confirmed_at >= ($1::timestamptz[])[1])
-    select coalesce(hour, -1) as hour, count(*)::int as count,
+// $4 bounds the rows of each course and interval, so the cost does not grow with the school.
+constexpr db::statement select_times{"access.unlock_times", R"(
+    with took as (select nth - 1 as bar, g.seconds, g.nth_latest
+      from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) nth
+      cross join lateral (select extract(epoch from confirmed_at - passed_after)::double precision as seconds,
+          row_number() over (order by confirmed_at desc rows unbounded preceding) as nth_latest
+        from access.v_grants where course_id = c.course_id and lane = 'fresh' and passed_after is not null
+          and confirmed_at >= ($1::timestamptz[])[nth] and confirmed_at < ($1::timestamptz[])[nth + 1]
+        order by confirmed_at desc limit $4) g
+      where ($2::bigint[] is null or c.course_id = any ($2)) and ($3::bigint is null or c.course_id = $3))
+    select coalesce(bar, -1) as bar, count(*)::int as count, max(nth_latest) = $4 as is_sample,
       percentile_disc(0.5) within group (order by seconds) as p50,
       percentile_disc(0.95) within group (order by seconds) as p95,
       percentile_disc(0.99) within group (order by seconds) as p99
-    from took group by grouping sets ((), (hour)) having count(*) > 0 order by 1)"};
+    from took group by grouping sets ((), (bar)) having count(*) > 0 order by 1)"};
+
+constexpr std::int64_t max_unlocks_measured = 200'000;
 
 std::vector<live_grant> read_grants(const pqxx::result& rows)
 {
@@ -109,10 +111,10 @@ std::vector<live_grant> find_affected_grants(
 }
 
 std::vector<latency_percentiles> load_unlock_latency(
-    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& hours)
+    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& bounds)
 {
-    return db::read_all<latency_percentiles>(
-        tx.exec(select_times, timestamps_param(hours), f.visible_courses, f.course_id));
+    return db::read_all<latency_percentiles>(tx.exec(select_times, timestamps_param(bounds),
+        f.visible_courses, f.course_id, max_unlocks_measured / std::ssize(bounds)));
 }
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// Grants for the live list of authors and staff, with student, lesson and timestamps; and how long it took today from
+// Grants for the live list of authors and staff, with student, lesson and timestamps; and how long it took from
 // a pass to an unlocked video.
 #pragma once
 
@@ -77,19 +77,20 @@ struct affected_grants
 std::vector<live_grant> find_affected_grants(
     db::transaction& tx, const live_filter& f, const affected_grants& which);
 
-// Seconds from the earliest possible time of a pass to the unlocked video. Counts only today's passes: a backfill says
+// Seconds from the earliest possible time of a pass to the unlocked video. Counts only new passes: a backfill says
 // nothing about speed.
 struct latency_percentiles
 {
-    int hour = 0; // the index in `hours`; -1: the whole day
+    int bar = 0; // the index in `bounds`; -1: the whole period
     int count = 0;
+    bool is_sample = false; // a bar had thousands of unlocks, of which only the latest are counted
     double p50 = 0;
     double p95 = 0;
     double p99 = 0;
 };
-// `hours` comes from hours_of_today(). Only the filter's `course_id` and `visible_courses` apply. Returns the whole day
-// first, then the hours that had grants; empty if there were none today.
+// `bounds` are those of a site::report_period. Only the filter's `course_id` and `visible_courses` apply. Returns the
+// whole period first, then the bars that had grants; empty if there were none.
 std::vector<latency_percentiles> load_unlock_latency(
-    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& hours);
+    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& bounds);
 
 } // namespace coursegate::web_gateway
