@@ -4,6 +4,7 @@
 #include "handlers/wallet/wallet_routes.hpp"
 #include "storage/account_merge_and_deletion.hpp"
 #include "storage/reminders/reminders.hpp"
+#include "storage/reports/clicks.hpp"
 #include "storage/tickets/deliveries.hpp"
 
 #include "coursegate/async/background_loop.hpp"
@@ -33,6 +34,8 @@ try {
         std::chrono::seconds(5), "reminders", [&ctx] { return send_reminders(ctx.db, ctx.keys); });
     daemon.run_periodically(std::chrono::hours(1), "purge-reminders",
         [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
+    daemon.run_periodically(
+        std::chrono::hours(1), "purge-click-marks", [&db] { return db.autocommit(purge_click_marks); });
     async::loop deliveries{
         daemon.executor(), "ticket-deliveries", [&ctx] { return deliver_next_tickets(ctx); }};
     db.on_commit(deliveries_topic, deliveries.waker());

@@ -418,7 +418,7 @@ paths:
       tags: [attendance]
       operationId: getShowNumbers
       x-scope: sales
-      summary: Get event analytics (seats, revenue and sales by source)
+      summary: Get event analytics (seats, revenue, sales by source and the funnel)
       parameters:
         - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
       responses:
@@ -428,7 +428,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [sold, held, free, waiting, by_season, came, without_ticket, kinds, totals, days, sources]
+                required: [sold, held, free, waiting, by_season, came, without_ticket, kinds, totals, days, sources, funnel]
                 properties:
                   sold: {type: integer, description: 'Seats that are paid for or given, less those that were returned.'}
                   held: {type: integer, description: Seats reserved by unpaid orders and waitlist offers.}
@@ -452,7 +452,22 @@ paths:
                   totals: {type: array, items: {$ref: '#/components/schemas/ShowTakings'}}
                   days: {type: array, description: Newest first., items: {$ref: '#/components/schemas/ShowTakings'}}
                   sources: {type: array, description: The 50 with the most seats., items: {$ref: '#/components/schemas/ShowTakings'}}
-              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, came: 0, without_ticket: 0, kinds: [], totals: [], days: [], sources: []}
+                  funnel:
+                    type: object
+                    description: >-
+                      People, each step a part of the one before. The null members need the `sales` permission in all
+                      courses of the seller.
+                    required: [clicked, registered, attended, bought, bought_without_attending, tickets, tips, products]
+                    properties:
+                      clicked: {type: integer, description: 'Visitors of the page, once a day; at least `registered`.'}
+                      registered: {type: integer}
+                      attended: {type: integer, description: 'Checked in, or watched the stream or its recording.'}
+                      bought: {type: integer, nullable: true, description: Attendees who paid for another product.}
+                      bought_without_attending: {type: integer, nullable: true}
+                      tickets: {$ref: '#/components/schemas/ShowRevenue'}
+                      tips: {$ref: '#/components/schemas/ShowRevenue'}
+                      products: {$ref: '#/components/schemas/ShowRevenue'}
+              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, came: 0, without_ticket: 0, kinds: [], totals: [], days: [], sources: [], funnel: {clicked: 9, registered: 0, attended: 0, bought: 0, bought_without_attending: 0, tickets: {orders: 0, revenue: []}, tips: {orders: 0, revenue: []}, products: {orders: 0, revenue: []}}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1074,6 +1089,21 @@ components:
       properties:
         number: {type: integer}
       example: {number: 2}
+    ShowRevenue:
+      type: object
+      nullable: true
+      required: [orders, revenue]
+      properties:
+        orders: {type: integer, description: 'Paid orders, without free and fully refunded ones.'}
+        revenue:
+          type: array
+          description: Net of refunds, for each currency.
+          items:
+            type: object
+            required: [currency, amount]
+            properties:
+              currency: {type: string}
+              amount: {type: string}
     ShowTakings:
       type: object
       description: Paid orders of one currency. A refund counts where its order does. Bundles count as seats, not as money.

@@ -387,7 +387,7 @@ paths:
                 properties:
                   results: {type: array, items: {$ref: '#/components/schemas/PostResult'}}
                   next_cursor: {type: string, nullable: true}
-              example: {results: [{post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, place: vk, channel_id: null, clicks: 40, orders: 2, money: [{currency: RUB, amount: '3000.00'}]}]}], next_cursor: null}
+              example: {results: [{post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, place: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}]}], next_cursor: null}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -407,7 +407,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PostResult'}
-              example: {post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, place: vk, channel_id: null, clicks: 40, orders: 2, money: [{currency: RUB, amount: '3000.00'}]}], hours: [{hour: '2030-01-10T10:00:00.000000Z', clicks: 40}]}
+              example: {post_id: 01900000-0000-7000-8000-000000000037, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}], comparison: null, links: [{code: c3f2a8c7e6b10, variant: 1, place: vk, channel_id: null, clicks: 40, orders: 2, registrations: 0, money: [{currency: RUB, amount: '3000.00'}]}], hours: [{hour: '2030-01-10T10:00:00.000000Z', clicks: 40}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -751,18 +751,19 @@ components:
       items: {type: object, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
     PostResult:
       type: object
-      required: [post_id, clicks, orders, money, links, comparison]
+      required: [post_id, clicks, orders, registrations, money, links, comparison]
       properties:
         post_id: {type: string, format: uuid}
         clicks: {type: integer, description: A visitor counts once a day for each link.}
-        orders: {type: integer, description: 'Paid orders of the course''s own seller, also free and refunded ones.'}
+        orders: {type: integer, description: 'Paid orders of the course''s own seller, without free and fully refunded ones.'}
+        registrations: {type: integer, description: Free orders that still hold.}
         money: {$ref: '#/components/schemas/PostMoney'}
         links:
           type: array
           description: One for each channel that the post has reached, and one for each copied text.
           items:
             type: object
-            required: [code, variant, place, channel_id, clicks, orders, money]
+            required: [code, variant, place, channel_id, clicks, orders, registrations, money]
             properties:
               code: {type: string}
               variant: {type: integer}
@@ -770,6 +771,7 @@ components:
               channel_id: {type: string, format: uuid, nullable: true}
               clicks: {type: integer}
               orders: {type: integer}
+              registrations: {type: integer}
               money: {$ref: '#/components/schemas/PostMoney'}
         comparison:
           type: object
@@ -784,11 +786,12 @@ components:
               type: array
               items:
                 type: object
-                required: [variant, clicks, orders, buyers, money, low, high]
+                required: [variant, clicks, orders, registrations, buyers, money, low, high]
                 properties:
                   variant: {type: integer}
                   clicks: {type: integer}
                   orders: {type: integer}
+                  registrations: {type: integer}
                   buyers: {type: integer}
                   money: {$ref: '#/components/schemas/PostMoney'}
                   low: {type: number, description: 'With `high`, the 95% confidence interval of buyers per click.'}

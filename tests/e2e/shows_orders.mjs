@@ -52,7 +52,7 @@ await inBrowser('orders', async ({ signedIn, inMiniApp, checkPage }) => {
   await buyer.getByText('возвращено 1 из 3').waitFor();
   await checkPage(buyer, 'returned');
   await author.goto(`${site}/admin/sales?currency=USD`);
-  assert.match(await author.getByRole('row', { name: 'пост-42' }).innerText(), /^пост-42\s+1\s+\D?10\D*$/);
+  assert.match(await author.locator('li', { hasText: 'пост-42' }).innerText(), /^пост-42\s+1 оплаченный заказ\s+\D?10\D*$/);
   await checkPage(author, 'sources');
 
   const app = await inMiniApp(params.bot, params.telegram);

@@ -50,7 +50,9 @@ await inBrowser('waiting', async ({ signedIn, inMiniApp, checkPage }) => {
   await press(seller, 'Создать ссылку');
   await seller.locator(`input[value="${site}${params.shown}?from=letter"]`).waitFor();
   await checkPage(seller, 'numbers');
-  await seller.getByRole('link', { name: 'кто не пришёл' }).click();
+  await seller.getByRole('heading', { name: 'Воронка события' }).waitFor();
+  await seller.locator('.tabs').getByRole('link', { name: 'Участники' }).click();
+  await seller.locator('.chips').getByRole('link', { name: 'Не пришли' }).click();
   await seller.locator('.chips [aria-current]', { hasText: 'Не пришли 1' }).waitFor();
   await checkPage(seller, 'people');
 });

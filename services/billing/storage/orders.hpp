@@ -93,7 +93,7 @@ struct order_input
     std::optional<money> expected{};
     std::string payment_method{}; // the payment method ("yookassa"); empty: the buyer chooses later
     int quantity = 1;             // items; `expected` is the price of all of them
-    std::string came_by{};        // as normalize_source_tag() (domain/order_search_parser.hpp) returns it
+    std::string came_by{};        // as site::normalize_source_tag() returns it
     bool is_offer =
         false; // a waitlist offer: takes the seats reserved for the waitlist, and stays open even if free
     std::optional<std::string> network{}; // as buyer_network() returns it

@@ -1,4 +1,4 @@
-// Sales reports: sums of ledger entries, and the entries behind each sum.
+// The ledger entries behind the figures of sales_figures.hpp, and their sums.
 #pragma once
 
 #include "domain/money.hpp"
@@ -24,6 +24,7 @@ struct entry_filter
     std::optional<base::uuid> order_id{};
     base::time_point from = base::time_point::min();
     base::time_point to = base::time_point::max(); // not included
+    bool is_by_payment_date = false; // `from` and `to` apply to the payment of the order, as in reports
 };
 
 struct ledger_entry_view
@@ -51,51 +52,6 @@ std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& f);
 // The currencies in which a seller earns, the most frequent first. Before the first sale, the currencies of
 // the seller's prices.
 std::vector<currency> list_seller_currencies(db::transaction& tx, const base::uuid& seller_id);
-
-struct sales_report
-{
-    struct product_sales
-    {
-        base::uuid product_id{};
-        std::string title;
-        int orders = 0;
-        std::int64_t earned = 0;
-    };
-    struct provider_sales
-    {
-        std::string provider;
-        std::int64_t arrived = 0; // net of fees and refunds
-    };
-    std::vector<std::int64_t> days; // earned on each day, net of refunds
-    std::int64_t earned = 0;
-    std::int64_t sold = 0;               // earned before refunds
-    int orders = 0;                      // the number of orders in `sold`
-    std::vector<product_sales> products; // the highest earnings first
-    std::vector<provider_sales> providers;
-};
-// `days`: the start of each day, followed by the end of the last day.
-sales_report load_sales_report(
-    db::transaction& tx, const base::uuid& seller_id, currency c, const std::vector<base::time_point>& days);
-
-// The sales funnel: views of product pages, orders, paid orders.
-struct sales_funnel
-{
-    int seen = 0;
-    int ordered = 0;
-    int paid = 0; // of the orders in `ordered`
-};
-sales_funnel load_sales_funnel(db::transaction& tx, const base::uuid& seller_id, base::time_point since);
-
-// The paid orders, including free ones, with one ?from= tag.
-struct order_source
-{
-    std::string came_by; // empty: the link had none
-    int orders = 0;
-    std::int64_t earned = 0; // in the currency that was asked for, net of refunds
-};
-// The ten sources with the most orders that were paid since `since`.
-std::vector<order_source> top_order_sources(
-    db::transaction& tx, const base::uuid& seller_id, currency c, base::time_point since);
 
 // Orders in which check_ledger_balances() has found an imbalance.
 struct ledger_imbalance

@@ -56,7 +56,7 @@ struct waitlist_input
     base::uuid user_id{};
     int quantity = 1;
     billing::currency currency = billing::currency::rub;
-    std::string came_by{};                // as normalize_source_tag() returns it
+    std::string came_by{};                // as site::normalize_source_tag() returns it
     std::optional<std::string> network{}; // as buyer_network() returns it
 };
 // Puts the person at the end of the waitlist; a person on the waitlist keeps the position and changes the quantity.

@@ -1,4 +1,3 @@
-#include "domain/analytics/bot_detection.hpp"
 #include "domain/analytics/variant_comparison.hpp"
 
 #include <catch2/catch.hpp>
@@ -77,13 +76,4 @@ TEST_CASE("intervals and verdicts agree with a reference", "[results]")
     CHECK(winning_variant({600, 18}, {600, 49}) == 2);
     CHECK(winning_variant({200, 14}, {2000, 40}) == 0);
     CHECK(winning_variant({200, 15}, {2000, 40}) == 1);
-}
-
-TEST_CASE("link previews and scripts are not counted as visitors", "[results]")
-{
-    CHECK(
-        is_human_user_agent("Mozilla/5.0 (Linux; Android 12; CUBOT P60) Chrome/120.0 Telegram-Android/11.2"));
-    for (const auto* robot : {"", "curl/8.1", "TelegramBot (like TwitterBot)", "Mozilla/5.0 Applebot/0.1",
-             "Mozilla/5.0 (compatible; vkShare; +http://vk.com/dev/Share)", "Mozilla/5.0 HeadlessChrome/120"})
-        CHECK_FALSE(is_human_user_agent(robot));
 }

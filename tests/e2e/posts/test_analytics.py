@@ -189,7 +189,8 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
             else re.search(r'data-product="/shop/([^"]+)"', Visitor(world.gateway_url).get(path))[1],
         )
         found = results(school, post)
-        assert (found["clicks"], found["orders"], found["links"][0]["place"]) == (1, 1, "vk"), (subject, found)
+        assert (found["clicks"], found["links"][0]["place"]) == (1, "vk"), (subject, found)
+        assert (found["orders"], found["registrations"]) == ((0, 1) if "show" in subject else (1, 0)), (subject, found)
     assert html.escape(created["link"]) in seller(school).send(post["path"], post["path"] + "/plain-texts", place="vk")
 
 

@@ -1,7 +1,6 @@
 #include "handlers/buyer_pages/catalog_and_product_pages.hpp"
 
 #include "domain/faq_parser.hpp"
-#include "domain/order_search_parser.hpp"
 #include "domain/payment_limits.hpp"
 #include "domain/quantity_proration.hpp"
 #include "handlers/buyer_pages/catalog_sections.hpp"
@@ -19,6 +18,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/click_tracking.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/money_input.hpp"
@@ -540,12 +540,13 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
 }
 
 // Shows the product and counts the view, so that the seller can compare views with purchases.
-async::task<http::response> render_product_and_count_view(
-    const context& ctx, const visitor& who, base::uuid product_id, checkout_fields entered)
+async::task<http::response> render_product_and_count_view(const context& ctx, const http::request& request,
+    const visitor& who, base::uuid product_id, checkout_fields entered)
 {
     auto out = co_await render_product_page(ctx, who, product_id, std::move(entered));
     auto count = [&](db::transaction& tx) { record_product_view(tx, product_id); };
-    co_await ctx.db.autocommit(count);
+    if (site::is_human_visit(request))
+        co_await ctx.db.autocommit(count);
     co_return out;
 }
 
@@ -568,7 +569,7 @@ checkout_fields parse_checkout_query(const http::request& request)
     if (const auto quantity = request.query.get("quantity"))
         entered.quantity =
             static_cast<int>(site::validate_number(*quantity, "quantity", 1, max_order_quantity));
-    entered.came_by = normalize_source_tag(request.query.get("from").value_or(""));
+    entered.came_by = site::normalize_source_tag(request.query.get("from").value_or(""));
     entered.amount = request.query.get("amount").value_or("");
     entered.currency = request.query.get("currency").value_or("");
     return entered;
@@ -655,7 +656,7 @@ async::task<http::response> product_page(const context& ctx, http::request& requ
     entered.is_box_only = request.query.get("box").has_value();
     if (entered.is_box_only)
         co_return co_await render_product_page(ctx, who, id, entered);
-    co_return co_await render_product_and_count_view(ctx, who, id, entered);
+    co_return co_await render_product_and_count_view(ctx, request, who, id, entered);
 }
 
 async::task<http::response> shop_page(const context& ctx, http::request& request, const visitor& who)
@@ -665,7 +666,7 @@ async::task<http::response> shop_page(const context& ctx, http::request& request
     const auto lesson_id = query.id("lesson").value_or(0);
     checkout_fields entered;
     entered.lesson_id = lesson_id;
-    entered.came_by = normalize_source_tag(query.text("from").value_or(""));
+    entered.came_by = site::normalize_source_tag(query.text("from").value_or(""));
     const bool is_front = query.text("front").has_value();
     query.reject_unread_fields();
     if (is_front)
@@ -674,7 +675,7 @@ async::task<http::response> shop_page(const context& ctx, http::request& request
     const auto shelf = co_await ctx.db.snapshot(body);
     if (course_id != 0 && shelf.products.size() == 1)
         co_return co_await render_product_and_count_view(
-            ctx, who, shelf.products.front().product_id, entered);
+            ctx, request, who, shelf.products.front().product_id, entered);
     const auto data = product_list_json(site::page_translator(ctx.pages, who), shelf, who, entered);
     co_return to_response(ctx.pages.render_content("shop", data, reader_of(who)));
 }
@@ -691,7 +692,7 @@ async::task<http::response> seller_shop_page(const context& ctx, http::request& 
     if (!found)
         throw site::not_found("Seller not found.");
     checkout_fields entered;
-    entered.came_by = normalize_source_tag(request.query.get("from").value_or(""));
+    entered.came_by = site::normalize_source_tag(request.query.get("from").value_or(""));
     auto data = product_list_json(site::page_translator(ctx.pages, who), shelf, who, entered);
     data["heading"] = found->name;
     data.erase("section_links"); // they may lead to other sellers

@@ -1,7 +1,6 @@
 #include "handlers/buyer_pages/checkout.hpp"
 
 #include "domain/input_checks.hpp"
-#include "domain/order_search_parser.hpp"
 #include "domain/quantity_proration.hpp"
 #include "handlers/buyer_pages/buyer_network.hpp"
 #include "handlers/buyer_pages/catalog_and_product_pages.hpp"
@@ -17,6 +16,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/events/name_entered.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/click_tracking.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
@@ -162,7 +162,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
     entered.quantity = static_cast<int>(
         site::validate_number(f.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
-    entered.came_by = normalize_source_tag(f.text_or("from", ""));
+    entered.came_by = site::normalize_source_tag(f.text_or("from", ""));
     entered.amount = f.text_or("amount", "");
     entered.currency = f.text_or("currency", "");
     f.reject_unread_fields();
@@ -276,7 +276,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     if (method.empty() && params.expected->parts > 0)
         throw site::invalid("way", "A payment method is required unless the price is 0.");
     params.quantity = body.optional_integer("quantity", 1, max_order_quantity).value_or(1);
-    params.came_by = normalize_source_tag(body.optional_text("from").value_or(""));
+    params.came_by = site::normalize_source_tag(body.optional_text("from").value_or(""));
     const auto opens = body.optional_text("opens");
     if (opens && !parse_unlock_mode(*opens))
         throw site::invalid("opens", "Must be one of no_videos, at_once, by_passing, mixed.");

@@ -1,6 +1,5 @@
 #include "handlers/buyer_pages/waitlist.hpp"
 
-#include "domain/order_search_parser.hpp"
 #include "domain/quantity_proration.hpp"
 #include "handlers/buyer_pages/buyer_network.hpp"
 #include "handlers/buyer_pages/order_pages.hpp"
@@ -8,6 +7,7 @@
 #include "storage/products.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/click_tracking.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
@@ -98,7 +98,7 @@ async::task<http::response> waitlist_page(const context& ctx, http::request& req
     waitlist_input entered;
     entered.product_id = site::path_uuid(request, "product");
     entered.quantity = parse_seat_count(request.query.get("quantity").value_or("1"));
-    entered.came_by = normalize_source_tag(request.query.get("from").value_or(""));
+    entered.came_by = site::normalize_source_tag(request.query.get("from").value_or(""));
     if (request.query.get("sign_in") && who.user_id.is_nil())
         co_return http::response::redirect(
             "/login?next=" + base::percent_encode(path_of_waitlist(entered.product_id) +
@@ -115,7 +115,7 @@ async::task<http::response> handle_join_waitlist(
     auto f = site::submitted_form(request);
     entered.network = buyer_network(ctx, request);
     entered.quantity = parse_seat_count(f.text_or("quantity", "1"));
-    entered.came_by = normalize_source_tag(f.text_or("from", ""));
+    entered.came_by = site::normalize_source_tag(f.text_or("from", ""));
     f.reject_unread_fields();
     auto body = [&](db::transaction& tx) { join_waitlist_as_visitor(tx, who, entered); };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
@@ -152,7 +152,7 @@ async::task<http::response> join_waitlist_route(
     params.product_id = site::path_uuid(request, "product_id");
     site::body_reader sent(request);
     params.quantity = sent.optional_integer("quantity", 1, max_order_quantity).value_or(1);
-    params.came_by = normalize_source_tag(sent.optional_text("from").value_or(""));
+    params.came_by = site::normalize_source_tag(sent.optional_text("from").value_or(""));
     sent.reject_unread_fields();
     auto body = [&](db::transaction& tx) {
         join_waitlist_as_visitor(tx, who, params);

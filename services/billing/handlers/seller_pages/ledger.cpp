@@ -105,6 +105,11 @@ ledger_query parse_ledger_query(const http::request& request, const site::reader
         out.filter.from = parse_day_boundary(*day, "from", false, seen_by);
     if (const auto day = keep("to"))
         out.filter.to = parse_day_boundary(*day, "to", true, seen_by);
+    if (const auto dated = keep("dated")) {
+        if (*dated != "payment")
+            throw site::invalid("dated", "The value must be payment.");
+        out.filter.is_by_payment_date = true;
+    }
     out.below = q.id("before");
     q.reject_unread_fields();
     return out;

@@ -4,6 +4,7 @@
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
+#include "handlers/seller_pages/sales_report.hpp"
 #include "storage/disputes.hpp"
 #include "storage/duplicate_purchases.hpp"
 #include "storage/missing_receipts.hpp"
@@ -30,6 +31,7 @@ using texts::say;
 struct order_details
 {
     billing::order order;
+    order_source source;
     refund_request_status request;
     std::vector<payment> payments;
     std::vector<refund> refunds;
@@ -66,6 +68,7 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     const auto sold = find_product(tx, out.order.product_id).value();
     out.may_give = can_grant_free_access(who, sold);
     out.links = {tx, who, {out.order.user_id}, right::sales};
+    out.source = find_order_source(tx, out.order.seller_id, out.order.came_by);
     out.request = load_refund_request(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
     out.refunds = list_order_refunds(tx, order_id);
@@ -307,7 +310,8 @@ async::task<http::response> render_order_page(
         {"number", std::to_string(o.number)},
         {"state_word", with_test_suffix(presenter, presenter.text(order_state_label(o)), o.is_test)},
         {"has_left", w.is_buyer_deleted}, {"order_title", title_with_quantity(o.title, o.quantity)},
-        {"came_by", o.came_by}, {"is_test", o.is_test}, {"returned", format_refunded_items(presenter, o)},
+        {"source", o.came_by.empty() ? nullptr : order_source_json(presenter, w.source)},
+        {"is_test", o.is_test}, {"returned", format_refunded_items(presenter, o)},
         {"product_path", path_of_product_editor(o.product_id)}, {"code", o.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller},
         {"entries_path",

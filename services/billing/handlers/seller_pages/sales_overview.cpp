@@ -1,6 +1,7 @@
 #include "handlers/buyer_pages/landing_page.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
+#include "handlers/seller_pages/sales_report.hpp"
 #include "handlers/seller_pages/shop_setup.hpp"
 #include "storage/discrepancies.hpp"
 #include "storage/duplicate_purchases.hpp"
@@ -11,7 +12,6 @@
 #include "storage/refunds.hpp"
 #include "storage/sale_notifications.hpp"
 #include "storage/sales_reports.hpp"
-#include "storage/star_charges.hpp"
 
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -26,17 +26,11 @@ namespace {
 
 using texts::say;
 
-constexpr int overview_days = 30;
-
 struct overview
 {
     managed_shops shops;
-    std::vector<currency> currencies;
-    currency in = currency::rub;
-    sales_report month;
-    std::int64_t spent_on_gifts = 0; // in the month, by the seller's bot; 0 unless `in` is Stars
-    billing::sales_funnel funnel;
-    std::vector<order_source> sources;
+    sales_report report;
+    recent_sales recent;
     std::vector<product> products;
     std::vector<seller_account> accounts;
     std::vector<pending_transfer> pending_transfers;
@@ -52,23 +46,16 @@ struct overview
 };
 
 overview load_overview(db::transaction& tx, const visitor& who, const std::optional<std::string>& asked,
-    const std::string& in, const std::vector<base::time_point>& days)
+    const std::string& in, const site::report_period& period)
 {
     overview out;
     out.shops = load_managed_shops(tx, who, asked);
     if (out.shops.empty())
         return out;
     const auto& id = out.shops.current().seller_id;
-    out.currencies = list_seller_currencies(tx, id);
-    if (const auto named = parse_currency(in))
-        out.in = *named;
-    else if (!out.currencies.empty())
-        out.in = out.currencies.front();
-    out.month = load_sales_report(tx, id, out.in, days);
-    if (const auto bot = out.in == currency::stars ? find_seller_bot(tx, id) : std::nullopt)
-        out.spent_on_gifts = stars_spent_on_gifts(tx, *bot, days.front());
-    out.funnel = load_sales_funnel(tx, id, days.front());
-    out.sources = top_order_sources(tx, id, out.in, days.front());
+    out.report = load_sales_report(tx, id, in, period);
+    out.recent = load_recent_sales(
+        tx, id, out.report.in, site::recent_day_starts(base::now(), 1, site::reader_of(who)).front());
     out.products = list_seller_products(tx, id);
     out.accounts = list_provider_accounts(tx, id);
     // Items that need attention are loaded only for those who may act on them.
@@ -99,7 +86,7 @@ struct setup_step
 
 std::vector<setup_step> setup_steps(const overview& o)
 {
-    const bool has_sold = o.month.orders > 0;
+    const bool has_sold = o.recent.has_sold;
     const bool is_priced =
         has_sold || std::ranges::any_of(o.products, [](const product& p) { return !p.prices.empty(); });
     const bool is_on_sale = has_sold || std::ranges::find(o.products, std::string("on_sale"),
@@ -130,23 +117,14 @@ struct overview_presenter : shop_translator
         : shop_translator(p, who), o(seen), steps(setup_steps(seen))
     {}
 
-    std::string format_amount(std::int64_t parts) const { return money_text({parts, o.in}); }
-
-    // The link to the ledger entries that make up a figure.
-    std::string ledger_entries_path(const std::string& account, const std::string& more) const
-    {
-        return std::string(sales_path) + "/entries?seller=" + base::to_string(o.shops.current().seller_id) +
-               "&currency=" + std::string(to_string(o.in)) + "&account=" + account + more;
-    }
-
     // Today's earnings or, before the first sale, the number of steps that are left.
     std::string earnings_or_setup_headline() const
     {
         if (const auto left = std::ranges::count(steps, false, &setup_step::is_done); left > 0)
             return plural(say("{n} step to your first sale"), say("{n} steps to your first sale"), left);
-        const auto today = o.month.days.back();
+        const auto today = o.recent.today;
         return today == 0 ? text(say("No sales yet today"))
-                          : text(say("Today: {total}"), {{"total", format_amount(today)}});
+                          : text(say("Today: {total}"), {{"total", money_text({today, o.report.in})}});
     }
 
     nlohmann::json setup_steps_json() const
@@ -212,69 +190,6 @@ struct overview_presenter : shop_translator
         return out;
     }
 
-    nlohmann::json revenue_chart_json(const std::vector<base::time_point>& days) const
-    {
-        constexpr int step = 10;
-        constexpr int height = 60;
-        const auto peak = std::max<std::int64_t>(1, *std::ranges::max_element(o.month.days));
-        nlohmann::json out{{"width", o.month.days.size() * step}, {"most", format_amount(peak)},
-            {"first_day", format_day(days.front())}, {"last_day", text(say("today"))}};
-        out["days"] = nlohmann::json::array();
-        for (std::size_t i = o.month.days.size(); i-- > 0;) {
-            const auto earned = o.month.days[i];
-            const auto tall = earned <= 0 ? 0 : std::max<std::int64_t>(1, earned * height / peak);
-            const auto date = site::format_iso_date(days[i], seen_by);
-            out["days"].push_back({{"x", i * step + 1}, {"top", height - tall}, {"height", tall},
-                {"day", format_day(days[i])}, {"total", format_amount(earned)}, {"any", earned != 0},
-                {"path", ledger_entries_path("sales", "&from=" + date + "&to=" + date)}});
-        }
-        return out;
-    }
-
-    void add_sales_metrics(nlohmann::json& data, const std::vector<base::time_point>& days) const
-    {
-        const auto span = "&from=" + site::format_iso_date(days.front(), seen_by);
-        data["earned"] = format_amount(o.month.earned);
-        data["earned_path"] = ledger_entries_path("sales", span);
-        if (o.spent_on_gifts > 0)
-            data["spent_on_gifts"] = format_amount(o.spent_on_gifts);
-        if (o.month.orders > 0)
-            data["average"] = format_amount(o.month.sold / o.month.orders);
-        data["orders"] = plural(say("{n} paid order"), say("{n} paid orders"), o.month.orders);
-        for (const auto& p : o.month.products)
-            data["products"].push_back({{"title", p.title},
-                {"orders", plural(say("{n} paid order"), say("{n} paid orders"), p.orders)},
-                {"total", format_amount(p.earned)},
-                {"path", ledger_entries_path("sales", span + "&product=" + base::to_string(p.product_id))}});
-        for (const auto& p : o.month.providers)
-            data["providers"].push_back(
-                {{"name", provider_label(p.provider)}, {"total", format_amount(p.arrived)},
-                    {"path", ledger_entries_path("provider", span + "&provider=" + p.provider)}});
-        for (const auto& s : o.sources)
-            data["sources"].push_back(
-                {{"came_by", s.came_by}, {"orders", number(s.orders)}, {"total", format_amount(s.earned)}});
-        data["has_sources"] =
-            std::ranges::any_of(o.sources, [](const order_source& s) { return !s.came_by.empty(); });
-        data["all_entries"] = ledger_entries_path("", span);
-    }
-
-    nlohmann::json sales_funnel_json() const
-    {
-        const auto& f = o.funnel;
-        const auto peak = std::max({1, f.seen, f.ordered});
-        auto out = nlohmann::json::array();
-        const auto add = [&](std::string_view what, int count, const std::string& path) {
-            out.push_back({{"what", text(what)}, {"count", number(count)}, {"orders_path", path},
-                {"width", static_cast<int>(std::int64_t{count} * 1000 / peak)}});
-        };
-        const auto orders =
-            std::string(sales_path) + "/orders?seller=" + base::to_string(o.shops.current().seller_id);
-        add(say("Viewed a product"), f.seen, "");
-        add(say("Placed an order"), f.ordered, orders);
-        add(say("Paid"), f.paid, orders + "&state=paid");
-        return out;
-    }
-
     const overview& o;
     std::vector<setup_step> steps;
 };
@@ -282,10 +197,10 @@ struct overview_presenter : shop_translator
 } // namespace
 
 async::task<http::response> render_overview(const context& ctx, const visitor& who,
-    std::optional<std::string> asked, std::string in, site::form_error error)
+    std::optional<std::string> asked, std::string in, int days, site::form_error error)
 {
-    const auto days = site::recent_day_starts(base::now(), overview_days, site::reader_of(who));
-    auto body = [&](db::transaction& tx) { return load_overview(tx, who, asked, in, days); };
+    const site::report_period period(days, base::now(), site::reader_of(who));
+    auto body = [&](db::transaction& tx) { return load_overview(tx, who, asked, in, period); };
     const auto o = co_await ctx.db.snapshot(body);
     if (o.shops.empty())
         co_return co_await render_shop_setup(ctx, who, std::nullopt, error, std::nullopt);
@@ -298,18 +213,10 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
     data["is_new"] = !data["steps"].empty();
     data["needs"] = presenter.attention_items_json();
     data["any_needs"] = !data["needs"].empty();
-    data["has_sold"] = o.month.orders > 0 || o.month.earned != 0;
+    if (data["steps"].empty() || !o.report.current.products.empty() || days != site::default_period_days)
+        data["report"] = sales_report_json(presenter, o.report, period);
     data["adds_up"] = o.imbalances.empty();
     data["may_export"] = has_shop_permission(who, o.shops.current(), right::exports);
-    data["several"] = o.currencies.size() > 1;
-    for (const auto c : o.currencies)
-        data["currencies"].push_back({{"name", std::string(to_string(c))}, {"chosen", c == o.in},
-            {"path", std::string(sales_path) + "?currency=" + std::string(to_string(c)) +
-                         "&seller=" + base::to_string(o.shops.current().seller_id)}});
-    data["chart"] = presenter.revenue_chart_json(days);
-    presenter.add_sales_metrics(data, days);
-    data["funnel"] = presenter.sales_funnel_json();
-    data["has_funnel"] = o.funnel.seen + o.funnel.ordered > 0;
     data["link"] = ctx.site_url + path_of_shop(o.shops.current().seller_id);
     data["terms_form"] = o.shops.shop_page_path("/terms");
     data["seller_name"] = o.shops.current().name;
@@ -319,7 +226,7 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
     data["has_courses"] = !o.courses_left.empty();
     for (const auto* how : {"each", "daily", "none"})
         data["hears_" + std::string(how)] = o.notification_frequency == how;
-    data["month_ago"] = site::format_iso_date(days.front(), presenter.seen_by);
+    data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.seen_by);
     data["today"] = site::format_iso_date(base::now(), presenter.seen_by);
     co_return render_sales_page(ctx, who, "sales", data);
 }
@@ -330,11 +237,12 @@ async::task<http::response> sales_overview_page(
     site::query_reader query(request);
     const auto asked = query.text("seller");
     const auto in = query.text("currency").value_or("");
+    const auto days = site::read_period_days(query);
     query.reject_unread_fields();
     const site::form_error nothing;
     if (asked == "new") // for an author who works in others' shops, too
         co_return co_await render_shop_setup(ctx, who, std::nullopt, nothing, std::nullopt);
-    co_return co_await render_overview(ctx, who, asked, in, nothing);
+    co_return co_await render_overview(ctx, who, asked, in, days, nothing);
 }
 
 } // namespace coursegate::billing

@@ -5,6 +5,7 @@
 #include "storage/sale_notifications.hpp"
 
 #include "coursegate/site/page_form.hpp"
+#include "coursegate/site/report_period.hpp"
 #include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -91,7 +92,7 @@ async::task<http::response> handle_update_shop(const context& ctx, http::request
     };
     const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())
-        co_return co_await render_overview(ctx, who, asked, "", error);
+        co_return co_await render_overview(ctx, who, asked, "", site::default_period_days, error);
     co_return http::response::redirect(path);
 }
 

@@ -64,7 +64,7 @@ create index orders_of_nobody on orders (created_at) where email = '';
 create index orders_given on orders (seller_id, created_at) where given_by is not null;
 create unique index orders_by_seller on orders (seller_id, number desc);
 create index orders_with_consent on orders (user_id) where offers_consent is not null;
-create index orders_by_payment on orders (paid_at) where state = 'paid';
+create index orders_by_payment on orders (paid_at) where paid_at is not null;
 create index orders_with_places on orders (product_id) include (user_id, state, opens, quantity, returned)
     where state in ('open', 'paid') and not has_left_place;
 create index orders_to_leave_place on orders (ends_at)

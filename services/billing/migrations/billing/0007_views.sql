@@ -78,14 +78,26 @@ create view v_offer_consents as
         case when o.seller_id = placeholder_seller_id() then o.title else s.name end as seller
     from orders o join sellers s using (seller_id) where o.offers_consent is not null;
 
+-- The one definition of revenue and of a paid order, for every report. It has each order that was paid, except gifts.
+-- Amounts are in the currency's minor unit. A refund counts from the decision on, and on the day of its order; surplus
+-- money is left out. An order is a sale while the seller keeps some of its money. `is_free`: a free registration that
+-- still holds.
+create view v_paid_orders as
+    select o.order_id, o.seller_id, o.user_id, o.product_id, o.title, o.came_by, o.paid_at, o.currency, o.total,
+        r.refunded, o.total - r.refunded as revenue, o.total > r.refunded as is_sale,
+        o.total = 0 and o.state = 'paid' as is_free
+    from orders o cross join lateral (select coalesce(sum(r.amount), 0)::bigint as refunded
+        from payments p join refunds r using (payment_id) where p.order_id = o.order_id and r.decided_by <> 'billing') r
+    where o.paid_at is not null and o.given_by is null;
+
 -- A seller's staff are those who hold a permission in all of the seller's courses. Nobody reports the receipts that a
 -- seller issues manually as done, so they stay for three days.
 create view v_today as
     select kind, array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses, since, path,
            currency, amount, null::text as title, null::text as time_zone, false as is_at_venue
     from (select 'sales' as kind, seller_id, paid_at as since, '/admin/sales/orders?seller=' || seller_id as path, currency,
-                 total as amount
-          from orders where state = 'paid' and paid_at > now() - interval '25 hours' and given_by is null and total > 0
+                 revenue as amount
+          from v_paid_orders where paid_at > now() - interval '25 hours' and total > 0 and is_sale
           union all
           select 'refund_requests', o.seller_id, r.asked_at, '/admin/sales/orders/' || order_id, null, null
           from refund_requests r join orders o using (order_id) where r.state = 'asked' and o.state = 'paid'
@@ -184,12 +196,8 @@ create view v_discounted_prices as
     where c.is_usable and r.amount > 0 and coalesce(c.product_id = r.product_id, true) and coalesce(c.currency = r.currency, true);
 
 -- Orders that came by a link with ?from=, and have been paid. Anybody can put any tag into a link, so a reader names
--- the seller, too. The amounts are as in v_goods_sales.
-create view v_sales_by_source as
-    select o.order_id, o.seller_id, o.came_by, o.product_id, o.title, o.paid_at, o.currency, o.total,
-        (select coalesce(sum(r.amount), 0)::bigint from payments p join refunds r using (payment_id)
-            where p.order_id = o.order_id and r.decided_by <> 'billing') as refunded, o.user_id
-    from orders o where o.came_by <> '' and o.paid_at is not null;
+-- the seller, too.
+create view v_sales_by_source as select * from v_paid_orders where came_by <> '';
 
 -- `happens_at` is set for a ticket. `has_open_amount`: the buyer chooses the amount.
 create view v_product_terms as
@@ -202,10 +210,10 @@ create view v_product_descriptions as
 -- v_sales_by_source once for each course of the order's seller. Courses without a seller share
 -- placeholder_seller_id(), so their free seats count only for the course that gives them.
 create view v_course_sales_by_source as
-    select c.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.total, o.refunded
+    select c.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
     from seller_courses c join v_sales_by_source o using (seller_id)
     union all
-    select x.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.total, o.refunded
+    select x.course_id, o.order_id, o.came_by, o.user_id, o.currency, o.revenue, o.is_sale, o.is_free
     from v_sales_by_source o
     cross join lateral (select distinct course_id from product_contents where product_id = o.product_id) x
     where o.seller_id = placeholder_seller_id();

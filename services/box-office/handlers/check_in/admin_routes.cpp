@@ -6,8 +6,10 @@
 #include "storage/shows/show_queries.hpp"
 
 #include "coursegate/images/qr_code.hpp"
+#include "coursegate/site/chart.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
+#include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/time_input.hpp"
@@ -51,10 +53,30 @@ nlohmann::json invalid_entries_view(const std::vector<invalid_entry>& all, const
     return out;
 }
 
+// null: nobody has checked in. A pause of more than an hour, such as a night, is left out.
+nlohmann::json arrivals_chart_data(const site::page_translator& tr, const check_in_report& report)
+{
+    constexpr std::chrono::minutes quarter{15}, longest_pause{60};
+    if (report.by_time.empty())
+        return nullptr;
+    site::chart chart{"arrivals", tr.text(texts::say("Check-ins per 15 minutes")),
+        tr.text(texts::say("Time")), site::count_scale(tr), {}, {{tr.text(texts::say("Checked in"))}}};
+    auto next = report.by_time.front().since;
+    for (const auto& one : report.by_time)
+        for (next = one.since - next > longest_pause ? one.since : next; next <= one.since; next += quarter) {
+            chart.points.push_back(
+                {site::format_date_time(next, tr.seen_by).substr(11, 5), tr.format_time(next)});
+            chart.series.front().values.emplace_back(next == one.since ? one.came_in : 0);
+        }
+    return site::chart_json(chart);
+}
+
 // Times are in the show's time zone, as on the scanners.
 nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const visitor& who, const show& s)
 {
-    const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
+    auto at_venue = reader_of(who);
+    at_venue.time_zone = s.time_zone;
+    const site::page_translator tr(ctx.pages, at_venue);
     const auto report = load_check_in_report(tx, s.show_id, can_view_attendees(who, s));
     nlohmann::json data{{"wide", true}, {"show_id", base::to_string(s.show_id)},
         {"header", event_header_data(ctx, who, s, "check_in")},
@@ -66,12 +88,7 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
         {"by_door", site::json_of(report.by_door)}, {"doubles", invalid_entries_view(report.doubles, tr)},
         {"has_doubles", !report.doubles.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
         {"has_invalid", !report.invalid.empty()}};
-    std::int64_t busiest = 0;
-    for (const auto& quarter : report.by_time) {
-        data["by_time"].push_back({{"when", tr.format_time(quarter.since)}, {"came_in", quarter.came_in}});
-        busiest = std::max(busiest, quarter.came_in);
-    }
-    data["busiest"] = busiest;
+    data["arrivals"] = arrivals_chart_data(tr, report);
     for (const auto& one : list_entrances(tx, s.show_id)) {
         if (one.state == "ended")
             continue;

@@ -3,10 +3,12 @@
 #include "domain/shows/time_and_place.hpp"
 #include "handlers/season_passes/routes.hpp"
 #include "handlers/shows/routes.hpp"
+#include "storage/reports/clicks.hpp"
 #include "storage/shows/public_listing.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/money.hpp"
+#include "coursegate/site/click_tracking.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -203,6 +205,26 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
     co_return to_response(ctx.pages.render_content("events", data, reader_of(who)));
 }
 
+// Staff and those who have registered come back often, and are left out. A crash or an error of the database loses one
+// click, and nothing else.
+async::task<void> count_event_click(
+    const context& ctx, http::request& request, const visitor& who, const public_show_view& v)
+{
+    const auto& s = v.details;
+    const auto mark = site::visitor_mark(ctx.keys, s.path(), request);
+    if (!mark || s.is_draft() || v.visitor_admission.tickets > 0 ||
+        site::rights_of(who, site::right::member).can_view(s.course_id))
+        co_return;
+    const auto tag = site::normalize_source_tag(parse_order_params(request).from);
+    auto count = [&](db::transaction& tx) { record_click(tx, s.show_id, tag, *mark); };
+    try {
+        co_await ctx.db.autocommit(count);
+    }
+    catch (const std::exception& no) {
+        request.log.warning("could not record click", {{"detail", no.what()}});
+    }
+}
+
 async::task<http::response> event_page(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -222,6 +244,7 @@ async::task<http::response> event_page(const context& ctx, http::request& reques
         const nlohmann::json data{{"path", request.path}};
         co_return to_response(ctx.pages.render_content("event_hidden", data, reader_of(who)), 404);
     }
+    co_await count_event_click(ctx, request, who, *v);
     const auto& s = v->details;
     const site::page_translator tr(ctx.pages, who);
     const auto data = event_page_data(ctx, tr, who, *v, parse_order_params(request));

@@ -8,6 +8,7 @@
 #include "coursegate/site/page_part.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
+#include "coursegate/site/report_period.hpp"
 #include "coursegate/site/validation.hpp"
 
 #include <algorithm>
@@ -48,14 +49,45 @@ async::task<std::vector<post_stats>> load_analytics(const context& ctx, const vi
 
 // ---- Pages ----
 
+// Empty if there is none.
+std::string format_revenue(const site::page_translator& tr, const conversion_stats& t)
+{
+    std::string out;
+    for (const auto& [currency, parts] : t.money)
+        out += (out.empty() ? "" : " + ") + base::format_money(to_money(currency, parts), tr.language());
+    return out;
+}
+
+std::string format_paid_orders(const site::page_translator& tr, const conversion_stats& t)
+{
+    return tr.plural(say("{n} paid order"), say("{n} paid orders"), t.orders);
+}
+
 nlohmann::json conversion_stats_data(const site::page_translator& tr, const conversion_stats& t)
 {
-    std::string money;
-    for (const auto& [currency, parts] : t.money)
-        money += (money.empty() ? "" : " + ") + base::format_money(to_money(currency, parts), tr.language());
-    return {{"clicks", tr.plural(say("{n} click"), say("{n} clicks"), t.clicks)},
-        {"orders", tr.plural(say("{n} order"), say("{n} orders"), t.orders)}, {"money", money},
-        {"click_count", tr.number(t.clicks)}, {"order_count", tr.number(t.orders)}};
+    auto orders = format_paid_orders(tr, t);
+    if (t.registrations > 0)
+        orders = tr.plural(say("{n} free registration"), say("{n} free registrations"), t.registrations) +
+                 " · " + orders;
+    return {{"clicks", tr.plural(say("{n} click"), say("{n} clicks"), t.clicks)}, {"orders", orders},
+        {"money", format_revenue(tr, t)}};
+}
+
+nlohmann::json metrics_data(const site::page_translator& tr, const conversion_stats& t,
+    const std::optional<conversion_stats>& later = {})
+{
+    const auto revenue = [&](const conversion_stats& of) {
+        return of.money.empty() ? "0" : format_revenue(tr, of);
+    };
+    auto out = nlohmann::json::array({site::metric_json(tr.text(say("Clicks")), tr.number(t.clicks))});
+    if (t.registrations > 0)
+        out.push_back(site::metric_json(tr.text(say("Free registrations")), tr.number(t.registrations)));
+    out.push_back(site::metric_json(tr.text(say("Paid orders")), tr.number(t.orders)));
+    out.push_back(site::metric_json(tr.text(say("Revenue")), revenue(t)));
+    if (later)
+        out.push_back(site::metric_json(
+            tr.text(say("Bought after registering")), revenue(*later), format_paid_orders(tr, *later)));
+    return out;
 }
 
 std::string link_label(const site::page_translator& tr, const link_stats& l)
@@ -120,8 +152,9 @@ async::task<http::response> analytics_page(const context& ctx, http::request& re
     query.reject_unread_fields();
     const auto all = co_await load_analytics(ctx, who, days);
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"tab", {{"results", true}}}, {"days", days}, {"days_" + std::to_string(days), true},
-        {"has_posts", !all.empty()}, {"channels", channel_stats_data(tr, all)},
+    nlohmann::json data{{"tab", {{"results", true}}}, {"days", days},
+        {"periods", site::period_options_json(tr, days, "/admin/posts/results")}, {"has_posts", !all.empty()},
+        {"channels", channel_stats_data(tr, all)},
         {"may_export", site::rights_of(who, site::right::exports).is_staff()}};
     conversion_stats sum;
     for (int nth = 0; const auto& r : all) {
@@ -138,13 +171,13 @@ async::task<http::response> analytics_page(const context& ctx, http::request& re
             data["posts"].push_back(std::move(one));
         }
     }
-    data["sum"] = conversion_stats_data(tr, sum);
+    data["metrics"] = metrics_data(tr, sum);
     auto part = ctx.pages.render_content("analytics", data, reader_of(who));
     part.is_wide = true;
     co_return to_response(part);
 }
 
-// A line for each link and currency. Clicks and orders appear in a link's first line only, so that each column adds
+// A line for each link and currency. The counts appear in a link's first line only, so that each column adds
 // up.
 async::task<http::response> analytics_csv(const context& ctx, http::request& request, const visitor& who)
 {
@@ -154,15 +187,16 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
     const auto all = co_await load_analytics(ctx, who, days);
     const site::page_translator tr(ctx.pages, who);
     const site::csv_writer csv(who.language);
-    auto out = site::csv_writer::byte_order_mark() + csv.format_row({"post_id", "title", "send_at", "channel",
-                                                         "text", "clicks", "orders", "currency", "amount"});
+    auto out = site::csv_writer::byte_order_mark() +
+               csv.format_row({"post_id", "title", "send_at", "channel", "text", "clicks", "orders",
+                   "currency", "amount", "registrations"});
     for (const auto& r : all) {
         if (!site::rights_of(who, site::right::sales).can_view(r.course_id))
             continue;
         for (const auto& l : r.links) {
             std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),
                 link_label(tr, l), std::to_string(l.variant), std::to_string(l.totals.clicks),
-                std::to_string(l.totals.orders), "", ""};
+                std::to_string(l.totals.orders), "", "", std::to_string(l.totals.registrations)};
             if (l.totals.money.empty())
                 out += csv.format_row(cells);
             for (const auto& [currency, parts] : l.totals.money) {
@@ -171,7 +205,7 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
                 if (who.language != "en")
                     std::ranges::replace(cells[8], '.', ',');
                 out += csv.format_row(cells);
-                cells[5] = cells[6] = "";
+                cells[5] = cells[6] = cells[9] = "";
             }
         }
     }
@@ -182,7 +216,8 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
 
 nlohmann::json stats_json(const conversion_stats& t, nlohmann::json out)
 {
-    out.update({{"clicks", t.clicks}, {"orders", t.orders}, {"money", nlohmann::json::array()}});
+    out.update({{"clicks", t.clicks}, {"orders", t.orders}, {"registrations", t.registrations},
+        {"money", nlohmann::json::array()}});
     for (const auto& [currency, parts] : t.money)
         out["money"].push_back(site::json_of(to_money(currency, parts)));
     return out;
@@ -252,7 +287,10 @@ void add_analytics_data(
     const site::page_translator tr(ctx.pages, who);
     const auto verdict = ab_test_winner(*r);
     auto& out = data["brought"];
-    out = {{"sum", conversion_stats_data(tr, r->totals)}, {"has_two", p.texts.size() > 1},
+    const auto later =
+        load_later_purchases(tx, p.post_id, site::rights_of(who, site::right::sales).viewable_courses());
+    out = {{"metrics", metrics_data(tr, r->totals, later)},
+        {"event_path", later ? "/admin/events/" + p.subject_id : ""}, {"has_two", p.texts.size() > 1},
         {"verdict", format_ab_test_result(tr, verdict)}, {"compared", variant_comparison_data(tr, *r)}};
     for (const auto& l : r->links) {
         out["links"].push_back(conversion_stats_data(tr, l.totals));

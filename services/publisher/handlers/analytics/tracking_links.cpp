@@ -1,11 +1,9 @@
 // GET /p/{code}: counts a click, and leads to the page of the post's subject.
-#include "domain/analytics/bot_detection.hpp"
 #include "handlers/analytics/routes.hpp"
 #include "storage/analytics/tracking_links_and_clicks.hpp"
 #include "storage/facts/post_facts.hpp"
 
-#include "coursegate/base/encoding.hpp"
-#include "coursegate/http/address_networks.hpp"
+#include "coursegate/site/click_tracking.hpp"
 #include "coursegate/site/request_error.hpp"
 
 #include <chrono>
@@ -22,17 +20,6 @@ std::string subject_page_path(db::transaction& tx, const post& p)
                                     : "/shop?course=" + std::to_string(p.course_id) + "&";
 }
 
-// Phones share IP addresses, so the User-Agent also distinguishes visitors. It only selects one of eight hashes, so a
-// script that varies it gets eight clicks a day.
-std::int32_t visitor_hash(const base::keyring& keys, const std::string& code, const std::string& address,
-    const std::string& browser)
-{
-    const auto byte = [](char c) { return static_cast<std::int32_t>(static_cast<unsigned char>(c)); };
-    const auto nth = std::to_string(byte(base::sha256(browser)[0]) % 8);
-    const auto hash = keys.hmac("click", code + " " + http::networks_of(address).back().name + " " + nth);
-    return byte(hash[0]) * 65536 + byte(hash[1]) * 256 + byte(hash[2]);
-}
-
 // A crash or an error of the database after the page is known loses one click, and nothing else.
 async::task<http::response> handle_tracking_link(const context& ctx, http::request& request, const visitor&)
 {
@@ -45,12 +32,8 @@ async::task<http::response> handle_tracking_link(const context& ctx, http::reque
         return subject_page_path(tx, find_post(tx, *post_id).value());
     };
     const auto page = co_await ctx.db.snapshot(read);
-    // web-gateway leaves the header out for a HEAD and for a prefetch.
-    if (const auto browser = request.headers.get("Coursegate-Browser").value_or("");
-        is_human_user_agent(browser))
-    {
-        const auto mark = visitor_hash(ctx.keys, code, request.remote_address, browser);
-        auto count = [&](db::transaction& tx) { record_unique_click(tx, code, mark); };
+    if (const auto mark = site::visitor_mark(ctx.keys, code, request)) {
+        auto count = [&](db::transaction& tx) { record_unique_click(tx, code, *mark); };
         try {
             co_await ctx.db.autocommit(count);
         }

@@ -10,3 +10,8 @@ create view v_faults as
 create view v_today as
     select *, null::text as title, null::text as time_zone, false as is_at_venue
     from (select * from editor_today union all select * from sending_today) t;
+
+create view v_sources as
+    select 'post-' || l.code as came_by, p.course_id, coalesce(nullif(p.subject_title, ''), left(p.texts[1], 60)) as title,
+        'Post' as note, '/admin/posts/' || post_id as path, p.send_at as happens_at
+    from posts p join links l using (post_id);

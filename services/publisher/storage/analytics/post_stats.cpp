@@ -8,7 +8,7 @@ namespace coursegate::publisher {
 
 BOOST_DESCRIBE_STRUCT(post_stats, (), (post_id, series, course_id, title, send_at))
 BOOST_DESCRIBE_STRUCT(link_stats, (), (code, variant, place, channel_id, channel))
-BOOST_DESCRIBE_STRUCT(conversion_stats, (), (clicks, orders, buyers))
+BOOST_DESCRIBE_STRUCT(conversion_stats, (), (clicks, orders, registrations, buyers))
 
 namespace {
 
@@ -31,15 +31,34 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
       p.subject_title as title, p.send_at, l.code, l.variant, l.place, l.channel_id,
       coalesce(h.title, '') as channel,
       (select coalesce(sum(c.clicks), 0) from posts.clicks c where c.code = l.code) as clicks,
-      coalesce(o.orders, 0) as orders, coalesce(o.buyers, 0) as buyers, o.currency, o.amount
+      coalesce(o.orders, 0) as orders, coalesce(o.registrations, 0) as registrations,
+      coalesce(o.buyers, 0) as buyers, o.currency, o.amount
     from chosen join posts.posts p using (post_id) join posts.links l on l.post_id = p.post_id and l.is_out
     left join telegram.v_channels h on h.channel_id = l.channel_id
-    left join lateral (select currency, sum(total - refunded)::bigint as amount, count(*) as orders,
-        count(*) filter (where nth = 1) as buyers
+    left join lateral (select currency, sum(revenue)::bigint as amount, count(*) filter (where is_sale) as orders,
+        count(*) filter (where is_free) as registrations, count(*) filter (where nth = 1) as buyers
       from (select s.*, row_number() over (partition by s.user_id) as nth from billing.v_course_sales_by_source s
         where s.course_id = p.course_id and s.came_by = 'post-' || l.code) s
       group by currency) o on true
     order by p.send_at desc, p.post_id, l.variant, l.channel_id is null, channel, l.place, l.code)"};
+
+constexpr db::statement select_promoted_show{"posts.select_promoted_show", R"(
+    select subject_id::uuid as show_id from posts.posts p where post_id = $1 and subject_kind = 'show'
+      and not exists (select from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
+        where c.course_id = p.course_id and o.course_id <> all ($2::bigint[])))"};
+
+// The orders that came by the post's own links are counted already. Windows match the people, because the planner
+// expects few orders for a link, and would join them in a nested loop.
+constexpr db::statement select_later_purchases{"posts.select_later_purchases", R"(
+    select currency, count(*) as orders, sum(revenue)::bigint as amount
+    from (select order_id, bool_or(by_post) over (partition by user_id) as came_by_post,
+        bool_or(by_post) over (partition by order_id) as is_counted
+      from (select s.order_id, s.user_id, true as by_post from posts.posts p join posts.links l using (post_id)
+          join billing.v_course_sales_by_source s on s.course_id = p.course_id and s.came_by = 'post-' || l.code
+          where p.post_id = $1
+        union all select order_id, user_id, false from tickets.v_event_orders where show_id = $2) orders) marked
+    join billing.v_paid_orders using (order_id) where came_by_post and not is_counted group by 1)",
+    false};
 
 constexpr db::statement select_clicks_by_hour{"posts.select_clicks_by_hour", R"(
     select hour, sum(clicks) as clicks from posts.clicks where post_id = $1 and hour > 'epoch' group by hour order by hour)"};
@@ -76,6 +95,7 @@ conversion_stats& conversion_stats::operator+=(const conversion_stats& more)
 {
     clicks += more.clicks;
     orders += more.orders;
+    registrations += more.registrations;
     buyers += more.buyers;
     for (const auto& [currency, amount] : more.money)
         money[currency] += amount;
@@ -93,6 +113,21 @@ std::vector<post_stats> list_post_stats(
 {
     return load_stats_by_ids(
         tx, db::column<base::uuid>(tx.exec(select_posts_with_results, courses, days), "post_id"));
+}
+
+std::optional<conversion_stats> load_later_purchases(
+    db::transaction& tx, const base::uuid& post_id, const std::optional<std::vector<std::int64_t>>& courses)
+{
+    const auto show = tx.exec(select_promoted_show, post_id, courses);
+    if (show.empty())
+        return std::nullopt;
+    conversion_stats out;
+    for (const auto& row : tx.exec(select_later_purchases, post_id, db::get<base::uuid>(show[0], "show_id")))
+    {
+        out.orders += db::get<std::int64_t>(row, "orders");
+        out.money[db::get<std::string>(row, "currency")] = db::get<std::int64_t>(row, "amount");
+    }
+    return out;
 }
 
 std::vector<hourly_clicks> clicks_by_hour(db::transaction& tx, const base::uuid& post_id)

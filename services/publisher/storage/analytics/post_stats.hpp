@@ -20,8 +20,9 @@ namespace coursegate::publisher {
 struct conversion_stats
 {
     std::int64_t clicks = 0;
-    std::int64_t orders = 0;                     // paid ones, also free and refunded ones
-    std::int64_t buyers = 0;                     // counted once for each link
+    std::int64_t orders = 0;                     // paid, and not refunded in full
+    std::int64_t registrations = 0;              // free orders
+    std::int64_t buyers = 0;                     // who paid or registered, once for each link
     std::map<std::string, std::int64_t> money{}; // by currency, in its smallest unit, net of refunds
 
     conversion_stats& operator+=(const conversion_stats& more);
@@ -57,6 +58,11 @@ std::optional<post_stats> find_post_stats(db::transaction& tx, const base::uuid&
 // all.
 std::vector<post_stats> list_post_stats(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int days);
+
+// What the people who got a ticket through this post have bought since, as the event's funnel counts it. nullopt: the
+// post is not about an event, or its seller has a course outside `courses` (nullopt for all).
+std::optional<conversion_stats> load_later_purchases(
+    db::transaction& tx, const base::uuid& post_id, const std::optional<std::vector<std::int64_t>>& courses);
 
 struct hourly_clicks
 {

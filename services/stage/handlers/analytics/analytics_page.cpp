@@ -4,10 +4,12 @@
 #include "storage/analytics/analytics.hpp"
 #include "storage/streams/streams.hpp"
 
+#include "coursegate/site/chart.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/time_input.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -21,7 +23,6 @@ namespace {
 using texts::say;
 
 constexpr std::size_t max_chart_bars = 240;
-constexpr std::int64_t chart_height = 100;
 
 async::task<std::pair<stream, stream_analytics>> load_requested_analytics(
     const context& ctx, http::request& request, const visitor& who, const char* parameter)
@@ -83,40 +84,42 @@ std::vector<stream_minute> group_minutes_into_bars(
     return out;
 }
 
-// An SVG path with a bar of width 1 for each value. The largest value has the full height, and no value above 0 vanishes.
-std::string bar_chart_svg_path(const std::vector<std::int64_t>& values)
-{
-    const auto max_value = std::max<std::int64_t>(std::ranges::max(values), 1);
-    std::string out = "M0 100";
-    for (const auto value : values)
-        out += "V" + std::to_string(chart_height - (value * chart_height + max_value - 1) / max_value) + "h1";
-    return out + "V100z";
-}
-
-nlohmann::json stream_chart_data(const stream_analytics& n, const site::page_translator& tr)
+// The viewers, and then the revenue in each currency.
+nlohmann::json stream_charts_data(const stream& s, const stream_analytics& n, const previous_stream& previous,
+    const site::page_translator& tr)
 {
     const auto step = (n.minutes.size() + max_chart_bars - 1) / max_chart_bars;
     const auto bars = group_minutes_into_bars(n.minutes, step);
-    nlohmann::json out{{"width", bars.size()}, {"first", bars.front().clock},
-        {"last", n.minutes.back().clock}, {"step", step > 1 ? std::to_string(step) : ""}};
-    std::vector<std::int64_t> viewers, offers;
+    site::chart chart{"viewers", tr.text(say("Viewers by minute")),
+        tr.text(say("Time")) + " (" + site::format_time_zone(tr, s.time_zone, bars.front().minute) + ")",
+        site::count_scale(tr)};
+    site::chart_series viewers{tr.text(say("Viewers"))};
+    site::chart_series offers{tr.text(say("Offer below the video")), site::chart_style::band};
     for (const auto& m : bars) {
-        viewers.push_back(m.viewers);
-        offers.push_back(m.offer.empty() ? 0 : 1);
-        out["rows"].push_back(revenue_data(m.takings, tr));
-        out["rows"].back().update(
-            {{"clock", m.clock}, {"viewers", tr.number(m.viewers)}, {"offer", m.offer}});
+        chart.points.push_back({m.clock, m.clock});
+        viewers.values.emplace_back(m.viewers);
+        offers.values.emplace_back(m.offer.empty() ? 0 : 1);
+        offers.texts.push_back(m.offer);
     }
-    out.update({{"viewers_path", bar_chart_svg_path(viewers)}, {"offers_path", bar_chart_svg_path(offers)}});
+    site::chart_series compared{
+        tr.text(say("Previous event: {title}"), {{"title", previous.title}}), site::chart_style::comparison};
+    for (std::size_t i = 0; i < previous.viewers.size(); ++i) {
+        compared.values.resize(i / step + 1);
+        compared.values.back() = std::max(compared.values.back().value_or(0), previous.viewers[i]);
+    }
+    chart.series = {viewers, compared, offers};
+    auto out = nlohmann::json::array({site::chart_json(chart)});
+
     for (const auto currency : revenue_currencies(n.takings)) {
-        std::vector<std::int64_t> sums;
-        sums.reserve(bars.size());
+        site::chart_series revenue{tr.text(say("Sales and tips"))};
         for (const auto& m : bars)
-            sums.push_back(amount_in_currency(m.takings.sales, currency) +
-                           amount_in_currency(m.takings.thanks, currency));
-        if (const auto max_value = std::ranges::max(sums); max_value > 0)
-            out["money"].push_back({{"money_path", bar_chart_svg_path(sums)},
-                {"most", base::format_money({max_value, currency}, tr.language())}});
+            revenue.values.emplace_back(amount_in_currency(m.takings.sales, currency) +
+                                        amount_in_currency(m.takings.thanks, currency));
+        const std::string code(base::to_string(currency));
+        if (std::ranges::max(revenue.values) > 0)
+            out.push_back(
+                site::chart_json({"revenue-" + code, tr.text(say("Revenue by minute")) + ", " + code,
+                    chart.axis, site::money_scale(tr, currency), chart.points, {revenue, offers}}));
     }
     return out;
 }
@@ -126,16 +129,18 @@ nlohmann::json rating_summary_data(const stream_analytics& n, const site::page_t
 {
     std::int64_t count = 0, sum = 0;
     nlohmann::json out{{"comments", site::json_of(n.comments)}};
+    site::row_chart chart{tr.text(say("Stream rating")), {}};
     for (std::int64_t stars = 5; stars >= 1; --stars) {
         const auto ratings = n.stars.at(static_cast<std::size_t>(stars - 1));
         count += ratings;
         sum += ratings * stars;
-        out["bars"].push_back({{"stars", stars}, {"ratings", std::to_string(ratings)}});
+        chart.rows.push_back({std::to_string(stars) + " ★", ratings});
     }
     if (count == 0)
         return nullptr;
     const auto tenths = (sum * 10 + count / 2) / count;
-    out.update({{"count", count}, {"counted", tr.plural(say("{n} rating"), say("{n} ratings"), count)},
+    out.update({{"chart", site::distribution_json(tr, chart)},
+        {"counted", tr.plural(say("{n} rating"), say("{n} ratings"), count)},
         {"average", std::to_string(tenths / 10) + (tr.language() == "en" ? "." : ",") +
                         std::to_string(tenths % 10)}});
     return out;
@@ -151,7 +156,7 @@ async::task<http::response> stream_analytics_page(
     const auto minutes = [&](std::int64_t seconds) { return tr.number((seconds + 30) / 60); };
     nlohmann::json data{{"show_id", base::to_string(s.show_id)}, {"title", s.title},
         {"header", event_header_data(ctx, who, s, "analytics")}, {"studio", s.studio_path()},
-        {"zone", s.time_zone}, {"is_on", s.has_begun() && !s.is_over()},
+        {"is_on", s.has_begun() && !s.is_over()},
         {"has_people", site::rights_of(who, site::right::students).can_view(s.course_id)},
         {"admitted", tr.number(a.admitted)}, {"watched", tr.number(a.watched)}, {"peak", tr.number(n.peak)},
         {"viewers_now", tr.number(a.viewers_now)}, {"live_minutes", minutes(a.live_seconds)},
@@ -160,8 +165,13 @@ async::task<http::response> stream_analytics_page(
         {"recording_minutes", minutes(a.recording_seconds)}, {"saw_offer", tr.number(a.saw_offer)},
         {"bought", tr.number(a.bought)}, {"has_offers", !n.offers.empty()},
         {"takings", revenue_data(n.takings, tr)}, {"rated", rating_summary_data(n, tr)}};
-    if (!n.minutes.empty())
-        data["chart"] = stream_chart_data(n, tr);
+    data["has_begun"] = !n.minutes.empty();
+    if (!n.minutes.empty()) {
+        auto read = [&](db::transaction& tx) { return load_previous_stream(tx, found.first); };
+        const auto previous = co_await ctx.db.snapshot(read);
+        data["charts"] = stream_charts_data(s, n, previous, tr);
+        data["is_grouped"] = n.minutes.size() > max_chart_bars;
+    }
     for (const auto& o : n.offers) {
         data["offers"].push_back(revenue_data(o.takings, tr));
         data["offers"].back().update(

@@ -58,13 +58,13 @@ create view offer_sightings as
     from offer_spans o cross join generate_series(o.first_minute, o.last_minute, interval '1 minute') t (minute)
     join viewed_minutes m using (show_id, minute);
 
--- The orders of stream_orders() that are not fully refunded. `offer_id`: the product's last offer before the payment.
+-- The orders of stream_orders() that are sales, as billing.v_paid_orders defines them. `offer_id`: the product's last offer before the payment.
 create function unrefunded_orders(show uuid) returns table (
     user_id uuid, paid_at timestamptz, currency text, amount bigint, is_thanks boolean, offer_id bigint)
 language sql stable as $$
     select o.user_id, o.paid_at, o.currency, o.amount - o.refunded, o.is_thanks, (select max(f.offer_id) from stage.offers f
         where f.show_id = show and f.product_id = o.product_id and f.shown_at <= o.paid_at)
-    from stage.stream_orders(show) o where o.refunded = 0 or o.refunded < o.amount
+    from stage.stream_orders(show) o where o.refunded < o.amount
 $$;
 
 -- A row for each user who may watch or has watched, without staff. `since` is null for someone who has not watched.
@@ -91,6 +91,15 @@ language sql stable as $$
     full join (select distinct user_id from stage.unrefunded_orders(show) where offer_id is not null) b using (user_id)
     where coalesce(a.user_id, l.user_id, r.user_id) is not null
 $$;
+
+create view v_sources as
+    select 'live-' || number as came_by, course_id, title, 'Live offer' as note, '/admin/events/' || show_id as path,
+        starts_at as happens_at
+    from tickets.v_shows where is_live;
+
+-- Extends the view of box-office with the same name.
+create view v_tips as
+    select i.show_id, o.order_id from thanks_items i join billing.v_goods_sales o using (item_id);
 
 create view numbers_personal_data as
     select user_id, jsonb_build_object('kind', 'watched_recording', 'show_id', show_id, 'from', since,

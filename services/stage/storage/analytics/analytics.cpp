@@ -25,6 +25,10 @@ constexpr db::statement select_stream_minutes{"numbers.minutes", R"(
         least(coalesce($4, now()), $3::timestamptz + interval '14 days'), interval '1 minute') minute
     left join v using (minute) order by minute)"};
 
+constexpr db::statement select_previous_stream{"numbers.previous_stream", R"(
+    select show_id, title, began_at, ended_at from stage.streams join tickets.v_shows using (show_id)
+    where course_id = $1 and began_at < $2 order by began_at desc limit 1)"};
+
 constexpr db::statement select_offer_analytics{"numbers.offers", R"(
     with v as materialized (select offer_id, count(*) as viewers
         from (select distinct offer_id, user_id from stage.offer_sightings where show_id = $1) s group by offer_id)
@@ -90,6 +94,17 @@ void stream_revenue::add(const stream_revenue& more)
     orders += more.orders;
     add_to_sums(sales, more.sales);
     add_to_sums(thanks, more.thanks);
+}
+
+previous_stream load_previous_stream(db::transaction& tx, const stream& s)
+{
+    const auto found = tx.exec(select_previous_stream, s.course_id, s.began_at);
+    if (found.empty())
+        return {};
+    const auto minutes = tx.exec(select_stream_minutes, db::get<base::uuid>(found[0], "show_id"), s.time_zone,
+        db::get<base::time_point>(found[0], "began_at"),
+        db::get_optional<base::time_point>(found[0], "ended_at"));
+    return {db::get<std::string>(found[0], "title"), db::column<std::int64_t>(minutes, "viewers")};
 }
 
 stream_analytics load_stream_analytics(db::transaction& tx, const stream& s)

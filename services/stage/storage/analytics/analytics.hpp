@@ -81,6 +81,14 @@ BOOST_DESCRIBE_STRUCT(stream_analytics, (), (audience, peak, takings, minutes, o
 // Computed on each call from the recorded watch time and billing's orders.
 stream_analytics load_stream_analytics(db::transaction& tx, const stream& s);
 
+// The course's last stream that began before this one.
+struct previous_stream
+{
+    std::string title;
+    std::vector<std::int64_t> viewers; // by minute; empty: there is no such stream
+};
+previous_stream load_previous_stream(db::transaction& tx, const stream& s);
+
 struct listed_viewer
 {
     std::string name;                        // may be empty

@@ -1,0 +1,157 @@
+#include "handlers/seller_pages/sales_report.hpp"
+
+#include "storage/sales_reports.hpp"
+#include "storage/star_charges.hpp"
+
+#include "coursegate/site/local_dates.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+struct sales_report_presenter
+{
+    const shop_translator& tr;
+    const sales_report& r;
+    const site::report_period& period;
+
+    std::string amount(std::int64_t parts) const { return tr.money_text({parts, r.in}); }
+
+    std::string page_path(std::string_view page, currency c) const
+    {
+        return std::string(sales_path) + std::string(page) + "?seller=" + base::to_string(r.seller_id) +
+               "&currency=" + std::string(to_string(c));
+    }
+
+    std::string ledger_path(const std::string& account, base::time_point from) const
+    {
+        return page_path("/entries", r.in) + "&account=" + account +
+               "&from=" + site::format_iso_date(from, tr.seen_by);
+    }
+
+    // The ledger entries that add up to the revenue of these days.
+    std::string revenue_path(base::time_point from, base::time_point to) const
+    {
+        return ledger_path("sales", from) +
+               "&to=" + site::format_iso_date(texts::within_last_day(to), tr.seen_by) + "&dated=payment";
+    }
+    std::string revenue_path() const { return revenue_path(period.bounds.front(), period.bounds.back()); }
+
+    nlohmann::json metrics_json() const
+    {
+        auto out = nlohmann::json::array();
+        const auto add = [&](std::string_view title, auto value_of, std::string path = "") {
+            out.push_back(site::metric_json(tr.text(title), value_of(r.current),
+                site::previous_period_note(tr, value_of(r.previous)), std::move(path)));
+        };
+        add(say("Revenue"), [&](const sales_figures& f) { return amount(f.totals.revenue); }, revenue_path());
+        add(say("Paid orders"), [&](const sales_figures& f) { return tr.number(f.totals.orders); });
+        add(say("Share of orders paid"),
+            [&](const sales_figures& f) { return site::format_share(f.totals.orders, f.placed_orders()); });
+        add(say("Average order value"), [&](const sales_figures& f) {
+            return f.totals.orders > 0 ? amount(f.totals.revenue / f.totals.orders) : "—";
+        });
+        if (r.current.totals.free_registrations + r.previous.totals.free_registrations > 0)
+            add(say("Free registrations"),
+                [&](const sales_figures& f) { return tr.number(f.totals.free_registrations); });
+        if (r.spent_on_gifts > 0)
+            out.push_back(site::metric_json(tr.text(say("Gifts sent by the bot")), amount(r.spent_on_gifts),
+                tr.text(say("Not deducted from revenue"))));
+        return out;
+    }
+
+    nlohmann::json revenue_chart_json() const
+    {
+        const auto &now = r.current.revenue_by_bar, &before = r.previous.revenue_by_bar;
+        auto chart =
+            site::period_chart(tr, period, "revenue", tr.text(say("Revenue")), site::money_scale(tr, r.in));
+        if (period.days > 1) // the ledger has no filter by hour
+            for (std::size_t i = 0; i < chart.points.size(); ++i)
+                chart.points[i].path = revenue_path(period.bounds[i], period.bounds[i + 1]);
+        chart.series = {{tr.text(say("Revenue")), site::chart_style::bars, {now.begin(), now.end()}},
+            {tr.text(say("Previous period")), site::chart_style::comparison, {before.begin(), before.end()}}};
+        return site::chart_json(chart);
+    }
+
+    nlohmann::json funnel_json() const
+    {
+        return site::funnel_json(tr,
+            {tr.text(say("Sales funnel")),
+                {{tr.text(say("Viewed a product")), r.current.views, r.previous.views},
+                    {tr.text(say("Placed an order")), r.current.placed_orders(), r.previous.placed_orders()},
+                    {tr.text(say("Paid")), r.current.totals.orders, r.previous.totals.orders}},
+                tr.text(say("This period")), r.previous.views > 0 ? tr.text(say("Previous period")) : ""});
+    }
+
+    nlohmann::json totals_json(const sales_totals& t, nlohmann::json out) const
+    {
+        std::string counts;
+        if (t.orders > 0 || t.free_registrations == 0)
+            counts = tr.plural(say("{n} paid order"), say("{n} paid orders"), t.orders);
+        if (t.free_registrations > 0)
+            counts +=
+                (counts.empty() ? "" : " · ") +
+                tr.plural(say("{n} free registration"), say("{n} free registrations"), t.free_registrations);
+        out.update(
+            {{"counts", counts}, {"total", t.orders + t.refunded_orders > 0 ? amount(t.revenue) : ""}});
+        return out;
+    }
+};
+
+} // namespace
+
+sales_report load_sales_report(db::transaction& tx, const base::uuid& seller_id, const std::string& in,
+    const site::report_period& period)
+{
+    sales_report out{seller_id};
+    out.currencies = list_seller_currencies(tx, seller_id);
+    out.in = parse_currency(in).value_or(out.currencies.empty() ? currency::rub : out.currencies.front());
+    out.current = load_sales_figures(tx, seller_id, out.in, period.bounds);
+    out.previous = load_sales_figures(tx, seller_id, out.in, period.previous_bounds);
+    if (const auto bot = out.in == currency::stars ? find_seller_bot(tx, seller_id) : std::nullopt)
+        out.spent_on_gifts = stars_spent_on_gifts(tx, *bot, period.bounds.front());
+    return out;
+}
+
+nlohmann::json sales_report_json(
+    const shop_translator& tr, const sales_report& r, const site::report_period& period)
+{
+    const sales_report_presenter presenter{tr, r, period};
+    const auto& now = r.current;
+    nlohmann::json out{{"metrics", presenter.metrics_json()}, {"several", r.currencies.size() > 1},
+        {"periods", site::period_options_json(tr, period.days, presenter.page_path("", r.in))},
+        {"all_entries", presenter.ledger_path("", period.bounds.front())},
+        {"has_orders", !now.products.empty()}, {"has_payments", !now.providers.empty()},
+        {"unpaid", tr.number(now.unpaid_orders)}, {"refunded", tr.number(now.totals.refunded_orders)},
+        {"orders_path", std::string(sales_path) + "/orders?seller=" + base::to_string(r.seller_id)}};
+    for (const auto c : r.currencies)
+        out["currencies"].push_back({{"name", std::string(to_string(c))}, {"chosen", c == r.in},
+            {"path", presenter.page_path("", c) + "&days=" + std::to_string(period.days)}});
+    if (now.totals.revenue + r.previous.totals.revenue > 0)
+        out["chart"] = presenter.revenue_chart_json();
+    if (now.views + r.previous.views > 0)
+        out["funnel"] = presenter.funnel_json();
+    for (const auto& p : now.products)
+        out["products"].push_back(presenter.totals_json(
+            p.totals, {{"title", p.title},
+                          {"path", presenter.revenue_path() + "&product=" + base::to_string(p.product_id)}}));
+    for (const auto& s : now.sources)
+        out["sources"].push_back(presenter.totals_json(s.totals, order_source_json(tr, s.source)));
+    for (const auto& p : now.providers)
+        out["providers"].push_back({{"name", tr.provider_label(p.provider)},
+            {"total", presenter.amount(p.arrived)},
+            {"path", presenter.ledger_path("provider", period.bounds.front()) + "&provider=" + p.provider}});
+    return out;
+}
+
+nlohmann::json order_source_json(const shop_translator& tr, const order_source& source)
+{
+    return {{"source_title", source.title}, {"source_path", source.path},
+        {"source_note", source.note.empty() ? "" : tr.text(source.note)},
+        {"source_day", source.happens_at ? tr.format_day(*source.happens_at) : ""}};
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,24 @@
+#include "storage/reports/clicks.hpp"
+
+namespace coursegate::box_office {
+namespace {
+
+constexpr db::statement call_count_click{"tickets.count_click", "select tickets.count_click($1, $2, $3)"};
+
+constexpr db::statement delete_old_click_marks{
+    "tickets.purge_click_marks", "delete from tickets.click_marks where hour < now() - interval '25 hours'"};
+
+} // namespace
+
+void record_click(
+    db::transaction& tx, const base::uuid& show_id, const std::string& came_by, std::int32_t mark)
+{
+    tx.exec(call_count_click, show_id, came_by, mark);
+}
+
+void purge_click_marks(db::transaction& tx)
+{
+    tx.exec(delete_old_click_marks);
+}
+
+} // namespace coursegate::box_office
