@@ -28,6 +28,7 @@ from live_stream import Lesson  # noqa: E402
 import recovery  # noqa: E402
 from processes import DemoError, call, print_line, step, reserve_port  # noqa: E402
 from system import System  # noqa: E402
+from visits import add_visits  # noqa: E402
 import services  # noqa: E402
 from shop import set_up_shop, sell_show, sell_review_package, add_sample_submissions, fill_product_page  # noqa: E402
 from visitor import Refused, Visitor  # noqa: E402
@@ -142,6 +143,7 @@ def seed_shop(system, author, student):
             "- Читать чужой код и [документацию](https://docs.python.org/3/)",
         )
         fill_product_page(seller, course)
+        add_visits(site, [f"/shop/{course}"] * 9)
         free = system.control("GET", "subscriptions")["lessons"][0]["lesson"]
         call(
             "PUT",
@@ -281,6 +283,8 @@ def seed_modules(system, started):
     if "box-office" in system.modules:
         with step("selling two tickets for this evening"):
             show = add_tickets(system, make_link(PEOPLE["graduate"]))
+        sources = ["telegram"] * 7 + ["vk"] * 3 + [""] * 2
+        add_visits(system.resolve_placeholder("url", "web-gateway"), [f"{show}?from={tag}" for tag in sources])
         pages["show"] = lambda: show
     with step("creating two Telegram channels"):
         if club := add_channels(system, make_link(PEOPLE["author"])):
