@@ -29,6 +29,11 @@ def test_a_certificate_and_an_exam_result_are_found(school):
 
     for words in (code.lower(), f"{world.gateway_url}/certificates/{code}", "Khvoshchinskaya", "замужняя"):
         assert path in search(author, words)["certificate"], words
+    for words in ("Khvoshchinskaya", "zamuzhnyaya", code):
+        found = world.gateway("GET", f"/v1/certificates?q={words}")["certificates"]
+        assert certificate in [one["certificate_id"] for one in found], words
+    for words, count in (("zamuzhnyaya", 1), ("nobody", 0)):
+        assert len(world.gateway("GET", f"/v1/exams/{exam}/takers?q={words}")["takers"]) == count
     (result,) = search(author, "замужняя")["exam_result"]
     assert f"/takers/{student['id']}/tries" in author.get(result)
     assert student["id"] not in author.get(result.replace(student["id"], str(uuid.uuid4())))

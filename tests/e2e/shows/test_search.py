@@ -1,5 +1,7 @@
 """The staff's search finds orders, payments, products, events, tickets and their pages, for those who may open them."""
 import types
+import urllib.parse
+import uuid
 
 import pytest
 
@@ -23,6 +25,7 @@ def sale(school):
     return types.SimpleNamespace(
         buyer=buyer,
         number=number,
+        product=show["kinds"][0]["kind_id"],
         payment=box_office.payment_of(school, order),
         ticket=ticket,
         order_path=f"/admin/sales/orders/{order}",
@@ -71,3 +74,11 @@ def test_a_reader_finds_only_what_they_may_open(school, sale):
             reader.get(path)  # raises if it is refused
         assert ("order" in results[0]) == (name == "sales"), name
         assert "page" not in search(reader, "payment methods") or name == "rival", name
+
+
+def test_the_api_and_the_list_of_a_product_find_the_order(school, sale):
+    for words in (sale.buyer.email.upper(), "Kvartirnik", f"#{sale.number}", sale.payment):
+        orders = school.world.gateway("GET", "/v1/orders?" + urllib.parse.urlencode({"q": words}))["orders"]
+        assert [order["number"] for order in orders] == [sale.number], words
+    for product, is_listed in ((sale.product, True), (uuid.uuid4(), False)):
+        assert (sale.order_path in school.seller.get(f"/admin/sales/orders?product={product}")) == is_listed
