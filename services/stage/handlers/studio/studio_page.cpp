@@ -34,8 +34,8 @@ nlohmann::json studio_status_data(
         {"edits", rights_of(who).can_edit(s.course_id)}, {"may_end", may_end_stream(s, now)},
         {"may_reopen", may_reopen_stream(s, now)}, {"takes_encoder", may_encoder_publish(s, now)},
         {"is_late", s.is_late(now) && may_encoder_publish(s, now)}});
-    if (s.is_late(now))
-        out["waiting_viewers"] = count_viewers(tx, s.show_id);
+    if (const int waiting = s.is_late(now) ? count_viewers(tx, s.show_id) : 0; waiting > 0)
+        out["waiting_viewers"] = waiting;
     add_disk_space_data(tx, ctx, s, who, out);
     if (auto& arrival = out["arrival"]; !arrival.is_null()) {
         for (const auto& name : nlohmann::json(arrival["findings"]))
