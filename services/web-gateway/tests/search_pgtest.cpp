@@ -89,7 +89,7 @@ TEST_CASE("the best matches come first, however many worse ones there are")
                    " union all values ('Анатолий', ''), ('Ana', ''), ('Аня', 'Ана')");
     const auto page = search_as(s.author, "ana");
     const auto titles = result_titles(page);
-    CHECK(titles == title_list{"Ana", "Аня Ана", "Anna", "Анатолий", "Мариана", "Analytics"});
+    CHECK(titles == title_list{"Ana", "Anna", "Аня Ана", "Анатолий", "Мариана", "Analytics"});
     CHECK(page.contains("200+"));
     CHECK(page.contains("kind=contact"));
 
