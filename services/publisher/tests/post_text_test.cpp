@@ -102,6 +102,19 @@ TEST_CASE("a text that the rules accept fits into a message, whatever grows late
     CHECK((grown.is_truncated && grown.length <= max_message_length && grown.plain.ends_with("x…")));
 }
 
+TEST_CASE("an announcement includes the subject's description, which is never read for placeholders")
+{
+    auto f = sample_facts(GENERATE("product", "course", "show"));
+    const auto text = templates_for(f.kind, GENERATE("en", "ru", "uk")).at(0).text;
+    const auto html = [&] { return render_post_text(text, f, "en", "link").html; };
+    CHECK_THAT(html(), !Catch::Contains("\n\n\n"));
+    f.description = "We write **a game**.\n\nOnly {{price}} <i>\n\n" + std::string(800, 'x');
+    CHECK_THAT(html(), Catch::Contains("\n\nWe write <b>a game</b>.\n\nOnly {{price}} &lt;i&gt;\n\n"));
+    CHECK_THAT(html(), !Catch::Contains("xxx"));
+    f.description = std::string(800, 'x');
+    CHECK_THAT(html(), Catch::Contains(std::string(699, 'x') + "…\n\n"));
+}
+
 TEST_CASE("each template passes the strict rules")
 {
     for (const auto* kind : {"product", "course", "show", "lesson"})

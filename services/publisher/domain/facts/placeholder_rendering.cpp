@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 namespace coursegate::publisher {
@@ -16,6 +17,7 @@ namespace {
 using texts::say;
 
 constexpr std::size_t max_value_length = 300;
+constexpr std::size_t max_description_length = 700; // the rest is behind the link
 
 // One line without invisible characters, which could reverse the digits of a price beside it.
 std::string sanitize_line(std::string_view text, std::size_t limit)
@@ -89,6 +91,39 @@ bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholde
     return true;
 }
 
+// The first lines of the subject's description, with their formatting. Its own {{braces}} stay text.
+std::vector<site::text_line> description_lines(const post_facts& f)
+{
+    std::vector<site::text_line> out;
+    std::size_t length = 0;
+    for (auto& line : site::parse_message(f.description)) {
+        for (auto& span : line) {
+            span.placeholder.clear();
+            length += site::utf8_length(span.text);
+        }
+        if (length > max_description_length) {
+            if (out.empty())
+                out.push_back(
+                    {{.text = sanitize_line(site::render_message({line}).plain, max_description_length)}});
+            break;
+        }
+        out.push_back(std::move(line));
+    }
+    return out;
+}
+
+// The lines of a post's text. {{description}} on a line of its own becomes the lines of the description.
+std::vector<site::text_line> parse_post_text(std::string_view text, const post_facts& f)
+{
+    std::vector<site::text_line> out;
+    for (auto& line : site::parse_message(input::grapheme_prefix(text, max_source_length)))
+        if (line.size() == 1 && line[0].placeholder == "description")
+            std::ranges::move(description_lines(f), std::back_inserter(out));
+        else
+            out.push_back(std::move(line));
+    return out;
+}
+
 struct post_lines
 {
     std::vector<site::text_line> all{};
@@ -127,6 +162,8 @@ std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view l
             {"place", f.is_online ? v.text(say("Online")) : sanitize_line(f.place, max_value_length)});
     }
     if (f.kind != "lesson" && f.has_subject()) {
+        const auto description = site::render_message(description_lines(f)).plain;
+        out.push_back({"description", sanitize_line(description, max_value_length)});
         out.push_back({"price", format_price(f, v)});
         out.push_back({"places_left", format_seats_left(f, v)});
     }
@@ -151,7 +188,7 @@ rendered_text render_post_text(std::string_view text, const post_facts& f, std::
         lines.add({{.text = sanitize_line(note, max_note_length)}}, false);
     bool has_gap = true; // lines that are left out leave no wider gap
     bool is_truncated = false;
-    for (auto& line : site::parse_message(input::grapheme_prefix(text, max_source_length)))
+    for (auto& line : parse_post_text(text, f))
         if (line.empty())
             has_gap = true;
         else if (!is_truncated && fill_line(line, placeholders, link))

@@ -17,8 +17,9 @@ struct post_facts
 {
     std::string kind; // "product", "course", "show", "lesson", or "none" for a plain post
     std::string title;
-    std::string course; // its title
-    std::string path;   // of the subject's page on the site, where the post's link ends; has no query
+    std::string description; // Markdown, of a show or a product
+    std::string course;      // its title
+    std::string path;        // of the subject's page on the site, where the post's link ends; has no query
 
     std::vector<base::money> prices; // one price in each of its currencies; empty: nothing is sold
     bool is_lowest_price = false;    // a show has dearer tickets, too
@@ -40,7 +41,7 @@ struct post_facts
 };
 
 // The material facts that differ, of "price" (with its term), "time", "place" and "cancelled". A person approves a
-// change of these. The title, the seats left and the number of lessons change without asking.
+// change of these. The title, the description, the seats left and the number of lessons change without asking.
 std::vector<std::string> changed_material_facts(const post_facts& before, const post_facts& now);
 
 // Where Telegram and the post's page get the poster. `revision` is the post's. The URL changes with whatever the

@@ -15,6 +15,7 @@ struct template_row
 constexpr std::array<template_row, 36> template_rows{{
     {"product", "en", "Announcement",
         "**{{title}}** is now available.\n\n"
+        "{{description}}\n\n"
         "Price: {{price}}\nAccess {{term}}\n{{places_left}}\n\n"
         "See what is inside: {{link}}"},
     {"product", "en", "Invitation",
@@ -27,6 +28,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "Get it here: {{link}}"},
     {"product", "ru", "Анонс",
         "Открыли продажи: **{{title}}**\n\n"
+        "{{description}}\n\n"
         "Стоимость: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
         "Что внутри и как оплатить: {{link}}"},
     {"product", "ru", "Приглашение",
@@ -39,6 +41,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "Оформить заказ: {{link}}"},
     {"product", "uk", "Анонс",
         "Відкриваємо продаж: **{{title}}**\n\n"
+        "{{description}}\n\n"
         "Вартість: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
         "Усі подробиці тут: {{link}}"},
     {"product", "uk", "Запрошення",
@@ -52,6 +55,7 @@ constexpr std::array<template_row, 36> template_rows{{
     {"course", "en", "Announcement",
         "Enrollment is open: **{{title}}**\n"
         "\n"
+        "{{description}}\n\n"
         "The course has {{lessons}}.\n"
         "Price: {{price}}\n"
         "Access {{term}}\n"
@@ -68,6 +72,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "{{link}}"},
     {"course", "ru", "Анонс",
         "Идёт набор на курс **{{title}}**\n\n"
+        "{{description}}\n\n"
         "В программе {{lessons}}.\nСтоимость: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
         "Программа и запись: {{link}}"},
     {"course", "ru", "Приглашение",
@@ -80,6 +85,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "{{link}}"},
     {"course", "uk", "Анонс",
         "Триває набір на курс **{{title}}**\n\n"
+        "{{description}}\n\n"
         "У програмі {{lessons}}.\nВартість: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
         "Програма й реєстрація: {{link}}"},
     {"course", "uk", "Запрошення",
@@ -92,6 +98,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "{{link}}"},
     {"show", "en", "Announcement",
         "Save the date: **{{title}}**\n\n"
+        "{{description}}\n\n"
         "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
         "Details and booking: {{link}}"},
     {"show", "en", "Invitation",
@@ -109,6 +116,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "All you need to know: {{link}}"},
     {"show", "ru", "Анонс",
         "Отметьте в календаре: **{{title}}**\n\n"
+        "{{description}}\n\n"
         "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
         "Подробности и запись: {{link}}"},
     {"show", "ru", "Приглашение",
@@ -121,6 +129,7 @@ constexpr std::array<template_row, 36> template_rows{{
         "Всё нужное по ссылке: {{link}}"},
     {"show", "uk", "Анонс",
         "Занотуйте собі дату: **{{title}}**\n\n"
+        "{{description}}\n\n"
         "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
         "Подробиці й реєстрація: {{link}}"},
     {"show", "uk", "Запрошення",

@@ -12,6 +12,7 @@
 #include "storage/editor/pre_approval_checks.hpp"
 #include "storage/facts/post_facts.hpp"
 
+#include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -78,7 +79,8 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
     auto out = site::time_choices(site::page_translator(ctx.pages, who), submitted.time());
     for (const auto& s : placeholders_of(f, p.locale, ctx.settings.site_url + sample_link))
         if (!s.value.empty())
-            out["slots"].push_back({{"slot", "{{" + s.name + "}}"}, {"slot_value", s.value}});
+            out["slots"].push_back(
+                {{"slot", "{{" + s.name + "}}"}, {"slot_value", input::shorten(s.value, 60)}});
     for (const auto& [locale, name] : languages) {
         nlohmann::json one{{"language_name", name}};
         for (const auto& t : templates_for(p.subject_kind, locale))

@@ -33,7 +33,7 @@ $$;
 
 -- What a person has to approve; material_changes() in domain/facts compares the same members.
 create function material_facts(facts jsonb) returns jsonb language sql immutable
-return facts - array['title', 'course', 'path', 'places_left', 'lessons'];
+return facts - array['title', 'description', 'course', 'path', 'places_left', 'lessons'];
 
 -- Whether a post that is published has to be checked, given the current facts `f` (null: gone). Seats left and other
 -- facts that nobody approves cause an edit every 15 minutes at most; selling the last seat, after one minute. A show's
@@ -76,13 +76,14 @@ returns table (course_id bigint, product_id uuid, title text, created_at timesta
 language sql stable as $$
     select c.course_id, w.product_id, w.title, w.created_at,
         w.courses = array[c.course_id] and c.course_id = any (w.whole_courses),
-        jsonb_build_object('title', w.title, 'path', w.path, 'prices', w.prices, 'places_left', w.places_left,
+        jsonb_build_object('title', w.title, 'description', left(d.about, 1500), 'path', w.path, 'prices', w.prices,
+            'places_left', w.places_left,
             'term', t.term, 'days', coalesce(t.days, 0), 'until', floor(extract(epoch from t.until))::bigint,
             'lessons', (select count(*) from learning.v_structure s
                 where s.course_id = any (w.whole_courses) and not s.vanished and w.courses <@ w.whole_courses))
     from billing.v_seller_courses c
     join billing.v_shop_window w on w.seller_id = c.seller_id and c.course_id = any (w.courses)
-    join billing.v_product_terms t using (product_id)
+    join billing.v_product_terms t using (product_id) join billing.v_product_descriptions d using (product_id)
     where t.happens_at is null and not t.has_open_amount
 $$;
 
@@ -127,7 +128,8 @@ begin
         from posts.advertised_products() p where p.course_id = course and p.is_course
         order by p.created_at, p.product_id limit 1;
     elsif kind = 'show' then
-        select jsonb_build_object('title', s.title, 'path', s.path, 'time_zone', s.time_zone,
+        select jsonb_build_object('title', s.title, 'description', left(s.about, 1500), 'path', s.path,
+                'time_zone', s.time_zone,
                 'starts_at', floor(extract(epoch from s.starts_at))::bigint,
                 'place', case when s.is_online then '' else s.place end, 'is_online', s.is_online,
                 'is_cancelled', s.state = 'cancelled')
@@ -141,7 +143,7 @@ begin
         from access.v_free_lessons f join learning.v_structure s using (course_id, lesson_id)
         where f.course_id = course and f.lesson_id = as_number and not s.vanished;
     end if;
-    return jsonb_build_object('kind', kind, 'course', coalesce(course_title, ''), 'prices', '{}'::jsonb,
+    return jsonb_build_object('kind', kind, 'description', '', 'course', coalesce(course_title, ''), 'prices', '{}'::jsonb,
         'is_lowest_price', false, 'term', '', 'days', 0, 'until', null, 'starts_at', null, 'time_zone', '', 'place', '',
         'is_online', false, 'is_cancelled', false, 'places_left', null, 'lessons', 0) || known;
 end $$;

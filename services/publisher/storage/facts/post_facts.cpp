@@ -58,6 +58,7 @@ nlohmann::json facts_to_json(const post_facts& f)
     auto out = nlohmann::json::object();
     out["kind"] = f.kind;
     out["title"] = f.title;
+    out["description"] = f.description;
     out["course"] = f.course;
     out["path"] = f.path;
     out["prices"] = nlohmann::json::object();
@@ -82,6 +83,7 @@ post_facts facts_from_json(const nlohmann::json& json)
     post_facts out;
     json.at("kind").get_to(out.kind);
     json.at("title").get_to(out.title);
+    json.at("description").get_to(out.description);
     json.at("course").get_to(out.course);
     json.at("path").get_to(out.path);
     std::map<base::currency, std::int64_t> prices; // in the order of the enumerators: money before Stars
