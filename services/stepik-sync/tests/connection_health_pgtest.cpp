@@ -202,6 +202,15 @@ TEST_CASE_METHOD(health_world, "a daemon that is gone is noticed by the view its
     CHECK(query_value("select ok from v_course_health") == "t");
 }
 
+TEST_CASE_METHOD(health_world, "a new course has no problem until its first evaluation is overdue")
+{
+    sql("delete from course_health; insert into courses (course_id) values (77)");
+    CHECK(query_value("select problems from v_course_health where course_id = 77") == "{}");
+    CHECK(query_value("select count(*) from v_faults where course_id = 77") == "0");
+    sql("update courses set first_seen_at = now() - interval '4 minutes'");
+    CHECK(query_value("select kind from v_faults where course_id = 77") == "sweeps_late");
+}
+
 TEST_CASE_METHOD(health_world, "an unknown course")
 {
     stub.overrides["/api/courses"] = {stub_stepik::error_response(404, "Not found.")};

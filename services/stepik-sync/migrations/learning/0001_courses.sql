@@ -3,6 +3,7 @@
 -- One row per connected course: the schedule of its syncs and what the next one needs to know of the last.
 create table courses (
     course_id bigint primary key, -- Stepik's id
+    first_seen_at timestamptz not null default now(),
     -- structure
     structure_due_at timestamptz not null default now(), -- read it again from here on
     structure_asked_at timestamptz, -- a structure_sync_due is in progress since

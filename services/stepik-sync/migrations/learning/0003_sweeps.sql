@@ -61,11 +61,11 @@ create table course_health (
 );
 
 -- The daemon evaluates each connection every few seconds. If it stops, the stored result is stale and only readers can
--- detect that, so the view reports it.
+-- detect that, so the view reports it. Until its first evaluation, a new course is not `ok` and has no problems.
 create view v_course_health as
     select c.course_id,
            coalesce(h.ok and j.fresh, false) as ok,
-           case when j.fresh then h.problems
+           case when j.fresh then coalesce(h.problems, '{}')
                 else array_append(coalesce(h.problems, '{}'),
                     'Student progress is not syncing: the sync service has not responded since '
                     || coalesce(to_char(h.checked_at at time zone 'UTC', 'YYYY-MM-DD HH24:MI') || ' UTC',
@@ -89,11 +89,11 @@ create view v_course_health as
                else jsonb_build_array(jsonb_build_object(
                    'text', 'Student progress is not syncing: the sync service has not responded since the course was connected.'))
            end as reasons,
-           case when j.fresh then h.problem_names else array_append(h.problem_names, 'not_reported') end as problem_names
+           case when j.fresh then coalesce(h.problem_names, '{}') else array_append(h.problem_names, 'not_reported') end as problem_names
     from courses c
     left join course_health h using (course_id)
     cross join lateral (
-        select coalesce(h.checked_at > now() - interval '3 minutes', false) as fresh) j
+        select coalesce(nullif(h.checked_at, '-infinity'), c.first_seen_at) > now() - interval '3 minutes' as fresh) j
     left join lateral (
         select * from sweeps where course_id = c.course_id and c.progress_source = 'grade_book'
         order by started_at desc limit 1) s on true;
@@ -107,4 +107,4 @@ create view v_faults as
                 else 'stepik' end as kind,
            course_id, null as user_id, null as since, null as n, students as people, null as detail,
            coalesce(reasons, to_jsonb(problems)) as reasons
-    from v_course_health where not ok;
+    from v_course_health where not ok and problems <> '{}';
