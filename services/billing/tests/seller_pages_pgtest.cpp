@@ -266,6 +266,22 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
     CHECK(page_has(o.get_page(o.egor, "/products"), "1 free lesson"));
 }
 
+TEST_CASE("an author's second course joins the shop with its first product", "[seller]")
+{
+    seller_fixture o;
+    CHECK(page_has(o.get_page(o.egor, "/new-product"), "Seller name"));
+    CHECK_THAT(o.get_page(o.author, "/new-product"), !Catch::Contains("Course 6"));
+    o.author.authors_of.insert(6);
+    CHECK(page_has(o.get_page(o.author, "/new-product"), "name=\"opens-6.0.0\">"));
+    CHECK(page_has(o.get_page(o.author, "/new-product?course=6"), "name=\"opens-6.0.0\" checked>"));
+
+    const auto courses = [&] { return o.query_value("select count(*) from billing.seller_courses"); };
+    CHECK(o.post_product(seller_fixture::new_id(), {{"opens-6.0.0", "on"}, {"title", ""}}) == 422);
+    CHECK(courses() == "1");
+    CHECK(o.post_product(seller_fixture::new_id(), {{"opens-6.0.0", "on"}}) == 303);
+    CHECK(courses() == "2");
+}
+
 TEST_CASE("validation errors of a product or promo code appear in the form, and nothing changes", "[seller]")
 {
     seller_fixture o;

@@ -24,6 +24,7 @@ TEST_CASE("links, permissions, scopes, audit filters and routes of a module exis
 
     const std::pair<std::string, std::string> of_modules[] = {
         {"/admin/courses/5", "/admin/rewards/designs?course=5\">Certificate<"},
+        {"/admin/courses/5", "/admin/sales/new-product?course=5\">Sell<"},
         {"/admin/courses/5/team", "right-homework"},
         {"/admin/courses/5/team", "right-refunds"},
         {"/admin/courses/5/team", "promo codes"},

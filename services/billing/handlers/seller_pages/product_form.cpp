@@ -21,6 +21,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <set>
@@ -155,9 +156,55 @@ product load_editable_product(db::transaction& tx, const visitor& who, const bas
     return std::move(*found);
 }
 
+// The shop's courses. Its owner also gets their courses that nobody sells yet.
+std::vector<sold_course> list_offered_courses(
+    db::transaction& tx, const visitor& who, const managed_shops& shops)
+{
+    auto out = shops.current().courses;
+    if (shops.is_owner())
+        std::ranges::move(
+            list_sellable_courses(tx, site::rights_of(who, right::owner)), std::back_inserter(out));
+    return out;
+}
+
+// A course joins the shop with the first product that contains it.
+void add_courses_to_shop(db::transaction& tx, const site::actor& by, const visitor& who,
+    const managed_shops& shops, const product& p)
+{
+    if (!shops.is_owner())
+        return;
+    const auto may = site::rights_of(who, right::owner);
+    seller_input changed{shops.current().name, shops.current().contact, {}};
+    for (const auto& c : list_sellable_courses(tx, may))
+        if (std::ranges::count(p.contents, c.course_id, &content::course_id) > 0)
+            changed.courses.push_back(c.course_id);
+    if (!changed.courses.empty())
+        update_seller(tx, by, may, p.seller_id, changed);
+}
+
+// A new product that holds one whole course, or else one item of another daemon.
+std::optional<product_fields> prefill_product(
+    db::transaction& tx, const sold_course& course, std::int64_t course_id, const base::uuid& item_id)
+{
+    product_fields out;
+    if (course.course_id == course_id) {
+        out.title = course.title;
+        out.opens.insert(content_key({course_id}));
+        return out;
+    }
+    for (const auto& g : list_sellable_items(tx, {course.course_id}))
+        if (g.item_id == item_id) {
+            out.title = g.title;
+            out.opens.insert(content_key({g.course_id, 0, 0, g.item_id}));
+            return out;
+        }
+    return std::nullopt;
+}
+
 struct product_form
 {
     managed_shops shops;
+    std::vector<sold_course> courses;
     bool has_terms = false;
     bool needs_seller_terms = false;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // by course
@@ -173,7 +220,7 @@ nlohmann::json content_checkboxes_json(const product_form& f, const product_fiel
 {
     const auto is_checked = [&](const content& c) { return entered.opens.contains(content_key(c)); };
     auto out = nlohmann::json::array();
-    for (const auto& course : f.shops.current().courses) {
+    for (const auto& course : f.courses) {
         nlohmann::json one{{"key", content_key({course.course_id})}, {"course_title", course.title},
             {"ticked", is_checked({course.course_id})}};
         one["modules"] = nlohmann::json::array();
@@ -270,7 +317,8 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         out.has_terms = find_seller_terms(tx, out.shops.current().seller_id).has_value();
         out.needs_seller_terms = needs_seller_terms(tx, out.shops.current().seller_id);
         std::vector<std::int64_t> courses;
-        for (const auto& c : out.shops.current().courses) {
+        out.courses = list_offered_courses(tx, who, out.shops);
+        for (const auto& c : out.courses) {
             courses.push_back(c.course_id);
             out.outlines.emplace(c.course_id, load_course_outline(tx, c.course_id));
         }
@@ -286,8 +334,8 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         entered = *sent;
     else if (f.saved)
         entered = to_form_fields(*f.saved, tr.seen_by);
-    else if (f.shops.current().courses.size() == 1) {
-        const auto& only = f.shops.current().courses.front();
+    else if (f.courses.size() == 1) {
+        const auto& only = f.courses.front();
         entered.title = only.title;
         entered.opens.insert(content_key({only.course_id}));
     }
@@ -338,32 +386,28 @@ async::task<http::response> new_product_page(const context& ctx, http::request& 
     site::query_reader query(request);
     auto seller = query.text("seller");
     const auto item = query.text("item"); // another daemon's goods, which the product then holds alone
+    const auto course = query.text("course");
     query.reject_unread_fields();
+    const auto item_id = item ? std::optional(site::validate_uuid(*item, "item")) : std::nullopt;
+    const auto course_id =
+        course ? site::validate_number(*course, "course", 1, std::numeric_limits<std::int64_t>::max()) : 0;
     std::optional<product_fields> begun;
-    if (item) {
-        const auto item_id = site::validate_uuid(*item, "item");
-        auto find = [&](db::transaction& tx) {
-            const auto shops = load_managed_shops(tx, who, std::nullopt);
-            for (const auto& shop : shops.all)
-                for (const auto& course : shop.courses)
-                    for (const auto& g : list_sellable_items(tx, {course.course_id}))
-                        if (g.item_id == item_id) {
-                            seller = base::to_string(shop.seller_id);
-                            begun.emplace().title = g.title;
-                            begun->opens.insert(content_key({g.course_id, 0, 0, g.item_id}));
-                        }
-            return shops.empty();
-        };
-        const bool is_first_visit = co_await ctx.db.snapshot(find);
-        if (is_first_visit) {
-            const site::form_error none;
-            co_return co_await render_shop_setup(ctx, who, std::nullopt, none, item_id);
-        }
-        if (!begun) // nobody sells its course yet
-            co_return http::response::redirect(std::string(sales_path));
-    }
-    const auto id = base::new_uuid();
+    auto find = [&](db::transaction& tx) {
+        auto shops = load_managed_shops(tx, who, std::nullopt);
+        for (; (item || course) && !begun && shops.current_index < shops.all.size(); ++shops.current_index)
+            for (const auto& offered : list_offered_courses(tx, who, shops))
+                if (auto found = prefill_product(tx, offered, course_id, item_id.value_or(base::uuid()))) {
+                    seller = base::to_string(shops.current().seller_id);
+                    begun = std::move(found);
+                }
+        return shops.empty();
+    };
     const site::form_error nothing;
+    if (const bool has_no_shop = co_await ctx.db.snapshot(find); has_no_shop)
+        co_return co_await render_shop_setup(ctx, who, std::nullopt, nothing, item_id);
+    if ((item || course) && !begun) // it belongs to a shop that the visitor does not run
+        co_return http::response::redirect(std::string(sales_path));
+    const auto id = base::new_uuid();
     co_return co_await render_product_form(ctx, who, seller, id, begun, nothing);
 }
 
@@ -397,10 +441,13 @@ async::task<http::response> save_product_form(const context& ctx, http::request&
     auto body = [&](db::transaction& tx) {
         auto p = find_product(tx, id).value_or(product{});
         p.product_id = id;
-        p.seller_id = load_managed_shops(tx, who, seller).current().seller_id;
+        const auto shops = load_managed_shops(tx, who, seller);
+        p.seller_id = shops.current().seller_id;
         if (sells_at_once)
             p.state = "on_sale";
-        authorize_and_save_product(tx, by, who, parse_product_fields(std::move(p), entered, seen_by));
+        p = parse_product_fields(std::move(p), entered, seen_by);
+        add_courses_to_shop(tx, by, who, shops, p);
+        authorize_and_save_product(tx, by, who, p);
     };
     const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())
