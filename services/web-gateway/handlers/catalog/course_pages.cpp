@@ -48,8 +48,10 @@ nlohmann::json course_list_item(const page_translator& tr, const course& c,
             say("progress synced {read_at}"), {{"read_at", tr.time_ago(*reading->last_good_sweep_at)}});
     const bool is_well = reading && reading->ok && (!provider || provider->ok);
     const bool is_paused = c.state == "paused";
-    out["look"] = !is_well ? "failed" : is_paused ? "locked" : "open";
-    out["state"] = tr.text(!is_well    ? say("needs attention")
+    const bool is_starting = reading && !reading->ok && reading->problems.empty();
+    out["look"] = is_starting ? "locked" : !is_well ? "failed" : is_paused ? "locked" : "open";
+    out["state"] = tr.text(is_starting ? say("syncing")
+                           : !is_well  ? say("needs attention")
                            : is_paused ? say("paused")
                                        : say("operational"));
     return out;
@@ -286,7 +288,9 @@ async::task<http::response> render_course(
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, v.course, "course", who);
     if (const auto done = request.query.get("done")) {
-        data["done"] = tr.text(*done == "settings" ? say("Saved.") : say("API keys verified and saved."));
+        data["done"] = tr.text(*done == "settings" ? say("Saved.")
+                               : *done == "videos" ? say("Videos saved.")
+                                                   : say("API keys verified and saved."));
         if (*done == "connected_noted")
             data["note"] = tr.text(problem_message(credential_problem::learners_not_visible));
     }

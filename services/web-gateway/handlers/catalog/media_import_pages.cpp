@@ -264,8 +264,9 @@ media_table_input parse_media_form(const http::request& request)
 enum class save_outcome
 {
     done,
-    conflict,    // somebody changed the map between preview and save
-    not_savable, // a row is rejected after all
+    first_videos, // done, as a step of the setup checklist
+    conflict,     // somebody changed the map between preview and save
+    not_savable,  // a row is rejected after all
 };
 
 } // namespace
@@ -334,7 +335,7 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
             if (!p.may_save ||
                 put_media(tx, by, c, p.valid_rows, std::nullopt, false, is_whole).first_refused())
                 return save_outcome::not_savable;
-            return save_outcome::done;
+            return media.existing.empty() ? save_outcome::first_videos : save_outcome::done;
         };
         auto outcome = save_outcome::not_savable;
         try {
@@ -342,6 +343,8 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
         }
         catch (const input::table_error&) { // the preview below reports the error
         }
+        if (outcome == save_outcome::first_videos)
+            co_return http::response::redirect(path_of_course(id) + "?done=videos");
         if (outcome == save_outcome::done)
             co_return http::response::redirect(path_of_media(id) + "?done=saved");
         if (outcome == save_outcome::conflict)
