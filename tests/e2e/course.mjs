@@ -190,7 +190,7 @@ await onEachScreen(site, async (page, screen) => {
     response.end('thanks');
   }).listen(0, '127.0.0.1');
   await once(program, 'listening');
-  await page.getByText('More', { exact: true }).click();
+  await page.locator('.settings > summary').click();
   await page.getByRole('link', { name: 'Webhooks' }).click();
   if (!isFirst) await page.getByText('New webhook').click();
   await page.getByLabel('Endpoint URL').fill(`http://127.0.0.1:${program.address().port}/hook`);

@@ -20,7 +20,7 @@ async function signInAs(name, options) {
 }
 
 const textsOf = async (locator) => (await locator.allInnerTexts()).map((text) => text.trim());
-const menuOf = (page) => textsOf(page.locator('.bar a:visible'));
+const menuOf = (page) => textsOf(page.locator('.bar a:not(.group-page)'));
 const linesOf = (page) => textsOf(page.locator('.needs li p:first-child'));
 const kindsOf = (page) => page.locator('.needs li').evaluateAll((all) => [...new Set(all.map((li) => li.className.slice('line-'.length)))]);
 
@@ -34,13 +34,13 @@ const owner = await signInAs('author', screens.desk);
 const curator = await signInAs('curator', screens.phone);
 const checker = await signInAs('checker', { ...screens.phone, viewport: { width: 320, height: 640 }, javaScriptEnabled: false });
 
-assert.deepEqual(await menuOf(owner), ['Today', 'Students', 'Courses', 'Sales', 'Analytics', 'Questions', 'Homework']);
-assert.deepEqual(await menuOf(curator), ['Today', 'Students', 'Courses', 'Analytics', 'Questions']);
-assert.deepEqual(await menuOf(checker), ['Today', 'Courses', 'Homework']);
+assert.deepEqual(await menuOf(owner), ['Today', 'Contacts', 'Courses', 'Sales', 'Analytics']);
+assert.deepEqual(await menuOf(curator), ['Today', 'Contacts', 'Courses', 'Channels', 'Analytics']);
+assert.deepEqual(await menuOf(checker), ['Today', 'Courses']);
 assert.deepEqual(await kindsOf(owner), ['sales', 'homework', 'questions', 'stuck', 'stuck_student', 'away', 'ends']);
 assert.deepEqual(await kindsOf(curator), ['questions', 'stuck', 'stuck_student', 'away', 'ends']);
 assert.deepEqual(await linesOf(checker), ['2 submissions are awaiting review']);
-await checker.getByText('More', { exact: true }).click(); // "More" opens without a script
+await checker.locator('.settings > summary').click(); // it opens without a script
 assert.deepEqual(await textsOf(checker.locator('.more a:visible')), ['My courses', 'Checker']);
 await checkPage(owner, 'owner');
 await checkPage(curator, 'curator');
@@ -68,6 +68,10 @@ await task('who needs me?', owner, 1, 0, async ({ sees }) => {
   for (const line of ['22 students are stuck', '23 students have been inactive for two weeks', 'Access expires for 2 students']) await sees(line);
 });
 await task("today's sales", owner, 1, 0, ({ sees }) => sees('Sales: 3 orders for 5,970 ₽'));
+await task('watch videos unlock', owner, 3, 1, async ({ page, link }) => {
+  await link('Video unlocks');
+  await page.locator('#live').waitFor();
+});
 await task('why is one stuck?', curator, 1, 1, async ({ link, sees }) => {
   await link('Help student');
   await sees(/3 of \d+/);
@@ -124,11 +128,10 @@ await task('the last piece of homework', checker, 3, 3, review);
 await checker.goto(`${site}/admin`);
 await checker.getByText('All caught up. Nothing needs your attention.').waitFor();
 
-await owner.getByRole('link', { name: 'Students', exact: true }).click();
 await owner.getByRole('link', { name: 'Guests and invitations' }).click();
 await owner.waitForLoadState();
-assert.deepEqual(await textsOf(owner.locator('[aria-current=page]')), ['Students', 'Guests and invitations']);
-await owner.getByText('More', { exact: true }).click();
+assert.deepEqual(await textsOf(owner.locator('.bar [aria-current]')), ['Contacts', 'Guests and invitations']);
+await owner.getByText('Settings', { exact: true }).click();
 await owner.getByRole('link', { name: 'Health' }).click();
 await owner.getByRole('heading', { name: 'All systems operational' }).waitFor();
 await owner.getByText(/Median unlock time:/).waitFor();

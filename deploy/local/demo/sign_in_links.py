@@ -2,6 +2,8 @@
 import http.server
 import threading
 
+FIRST_PAGES = {"author": "/admin/grants"}  # the live feed of video unlocks shows the main job at once
+
 
 def serve_sign_in_links(port, people, stepik_id, make_link, pages):
     """http://127.0.0.1:port/NAME redirects to make_link(people[NAME]). After the sign-in, /NAME/PAGE redirects to
@@ -15,6 +17,8 @@ def serve_sign_in_links(port, people, stepik_id, make_link, pages):
             link = make_link(who) if who else None
             if link and page in pages:
                 link += f"&next={pages[page]()}"
+            elif link and name in FIRST_PAGES:
+                link += f"&next={FIRST_PAGES[name]}"
             self.send_response(303 if link else 503 if who else 404)
             if link:
                 self.send_header("Location", link)

@@ -120,7 +120,7 @@ TEST_CASE("a slice's row without a time stops neither Today nor the menu")
     s.g.sql(R"(
     create or replace view accounts.v_own_today as
     select kind, '{5}'::bigint[] as courses, null::timestamptz as since, null::text as path, null::text as currency, null::bigint as amount
-    from unnest('{packages,questions}'::text[]) kind)");
+    from unnest('{questions}'::text[]) kind)");
     s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
     const auto page = s.boris.get("/admin");
     CHECK(page.status == 200);
@@ -135,10 +135,10 @@ TEST_CASE("Today and the menu show money, waiting work and problems, according t
     const auto bar_of = [&](browser& b) {
         s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
         const auto page = b.get("/admin").text;
-        CHECK(page.find("</details>") > page.find("href=\"/admin/work\"")); // in the bar, or under "More"
+        CHECK(page.find("href=\"/admin/trouble\"") != std::string::npos); // in the bar, or among the settings
         return page.substr(0, page.find("</nav>"));
     };
-    CHECK(bar_of(s.boris).find("/admin/work") == std::string::npos);
+    CHECK(bar_of(s.boris).find("/admin/work") != std::string::npos);
     CHECK(bar_of(s.boris).find("/admin/trouble") == std::string::npos);
     CHECK(s.boris.get("/admin").contains("All caught up."));
 
@@ -160,10 +160,8 @@ TEST_CASE("Today and the menu show money, waiting work and problems, according t
                       homework = "1 submission is awaiting review";
     CHECK(s.boris.get("/admin").contains(sales));
     CHECK(s.boris.get("/admin").contains(homework));
-    CHECK(bar_of(s.boris).find("/admin/work") != std::string::npos);
     CHECK(bar_of(s.boris).find("/admin/trouble") != std::string::npos);
     CHECK(s.clara.get("/admin").contains("All caught up."));
-    CHECK(bar_of(s.clara).find("/admin/work") == std::string::npos);
     CHECK(bar_of(s.clara).find("/admin/trouble") == std::string::npos);
 
     s.g.sql("insert into accounts.team_members (course_id, user_id, rights)"
