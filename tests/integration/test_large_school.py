@@ -71,7 +71,6 @@ FILES = {
     "/admin/posts/{id}/drafts/{draft_id}/picture",
     "/admin/work/tasks/{id}/file",
 }
-FORBIDDEN = {"owner": {"/admin/school"}, "administrator": set()}
 
 
 class SlowStatements:
@@ -201,7 +200,7 @@ def test_every_staff_page(school, slow, ids, role):
 
     for route in staff_routes():
         url = url_of(route, ids)
-        variants += filter_and_page_urls(visit(url, 403 if route in FORBIDDEN[role] else 200), url)
+        variants += filter_and_page_urls(visit(url, 200), url)
     assert any(url.endswith(f"={SEARCHES[0]}") for url in variants), "no search form was recognised"
     for url in variants:
         if not features_of(url) <= seen:

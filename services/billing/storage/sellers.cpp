@@ -3,6 +3,7 @@
 #include "domain/input_checks.hpp"
 #include "storage/provider_account_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/access_rule_changed.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -52,6 +53,9 @@ constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(
 
 constexpr db::statement select_seller_of_course{
     "billing.seller_of_course", "select seller_id from billing.seller_courses where course_id = $1"};
+
+constexpr db::statement select_school_name{
+    "billing.school_name", "select name from catalog.v_school where name <> ''"};
 
 std::vector<seller> read_sellers(const pqxx::result& rows)
 {
@@ -140,6 +144,11 @@ std::vector<sold_course> list_sellable_courses(db::transaction& tx, const site::
         if (const auto id = db::get<std::int64_t>(r, "course_id"); may.can_edit(id))
             out.push_back({id, db::get<std::string>(r, "title")});
     return out;
+}
+
+std::optional<std::string> find_school_name(db::transaction& tx)
+{
+    return db::get_first<std::string>(tx.exec(select_school_name), "name");
 }
 
 seller add_seller(

@@ -44,6 +44,9 @@ seller load_managed_seller(db::transaction& tx, const site::staff_rights& may, c
 // Courses that the staff member may change and that have no seller yet.
 std::vector<sold_course> list_sellable_courses(db::transaction& tx, const site::staff_rights& may);
 
+// The default for a new seller's name; nothing if the school has set none.
+std::optional<std::string> find_school_name(db::transaction& tx);
+
 struct seller_input
 {
     std::string name;

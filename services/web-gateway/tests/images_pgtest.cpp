@@ -122,6 +122,29 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
     CHECK(numbers.at("/lessons/0/watched") == "1");
 }
 
+TEST_CASE("an author brands the school only while no course belongs to somebody else")
+{
+    const branding_reset at_the_end;
+    classroom c;
+    c.assign_role(c.anna, R"({"role": "author", "course_id": 5})");
+    c.sign_in();
+    const auto send = [&] {
+        return c.b.send("POST", "/admin/school", form_with_file(c.b.csrf(), "#ffd166", ""),
+            {{"Content-Type", "multipart/form-data; boundary=x"}});
+    };
+    c.g.add_course(6);
+    CHECK_FALSE(c.b.get("/admin/courses/5").contains("Set school name"));
+    CHECK(c.b.get("/admin/school").contains("ask the site administrator"));
+    CHECK(send().status == 403);
+    CHECK(c.g.count_rows("catalog.school") == 0);
+
+    c.g.sql("insert into accounts.user_roles (user_id, role, course_id) select '" + c.anna +
+            "', 'author', course_id from catalog.courses where course_id <> 5");
+    CHECK(c.b.get("/admin/courses/5").contains("Set school name"));
+    CHECK(send().status == 303);
+    CHECK_FALSE(c.b.get("/admin/courses/5").contains("Set school name"));
+}
+
 TEST_CASE("every page has the school's name, logo and color, with readable contrast")
 {
     const branding_reset at_the_end;

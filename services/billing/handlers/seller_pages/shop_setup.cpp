@@ -39,8 +39,9 @@ async::task<http::response> render_shop_setup(const context& ctx, const visitor&
         return list_sellable_courses(tx, site::rights_of(who, right::owner));
     };
     const auto courses = co_await ctx.db.read_once(body);
+    const auto school = co_await ctx.db.read_once(find_school_name);
     seller_input usual;
-    usual.name = who.first_name + (who.last_name.empty() ? "" : " " + who.last_name);
+    usual.name = school.value_or(who.first_name + (who.last_name.empty() ? "" : " " + who.last_name));
     usual.contact = who.email;
     const auto params = entered.value_or(usual);
     nlohmann::json data{{"seller_name", params.name}, {"contact", params.contact}, {"none", courses.empty()},

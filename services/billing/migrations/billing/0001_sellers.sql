@@ -59,4 +59,6 @@ create function can_manage_shop(person uuid, seller uuid, needed text[]) returns
 create view v_sellers_with_terms as
     select distinct seller_id, '/shops/' || seller_id || '/terms' as path from seller_terms;
 
+create view v_seller_names as select course_id, name from seller_courses join sellers using (seller_id);
+
 create view v_seller_courses as select course_id, seller_id from seller_courses;

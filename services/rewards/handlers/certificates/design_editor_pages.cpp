@@ -251,7 +251,8 @@ http::response render_design_view(const context& ctx, const visitor& who, const 
             {"forecast", issuance_forecast_data(tr, view)}, {"counted", std::to_string(p->forecast.at_once)},
             {"sample", design_editor_path(id) + "/sample.pdf" + design_form_query_string(view.values)},
             {"lacks_school", p->sample.school == site::name_of_school()},
-            {"is_admin", who.has_role(site::role::admin)}, {"default_title", p->default_title},
+            {"is_owner", site::rights_of(who, site::right::owner).can_edit_any()},
+            {"default_title", p->default_title},
             {"default_text", default_certificate_text(ctx.pages.translations(), p->proposed)}});
     auto part = ctx.pages.render_content("certificate_design", data, site::reader_of(who));
     part.is_wide = true;

@@ -46,7 +46,8 @@ async::task<http::response> public_key_route(const context& ctx, http::request& 
 
 async::task<http::response> issuer_profile_route(const context& ctx, http::request&, const visitor&)
 {
-    const auto school = co_await ctx.db.transact(issuer_school_name);
+    auto body = [](db::transaction& tx) { return issuer_school_name(tx, {}); };
+    const auto school = co_await ctx.db.transact(body);
     co_return open_badges_response(badge_json(make_issuer_profile(ctx.site_url, school)));
 }
 

@@ -75,8 +75,10 @@ constexpr db::statement select_student_names{"rewards.names_of_students", R"(
 constexpr db::statement select_exam_on_document{
     "rewards.select_exam_on_document", "select title, pass_percent from rewards.exams where exam_id = $1"};
 
-constexpr db::statement select_issuer_school_name{
-    "rewards.select_issuer_school_name", "select name from catalog.v_school where name <> ''"};
+constexpr db::statement select_issuer_school_name{"rewards.select_issuer_school_name", R"(
+    select name from (select 0 as rank, name from catalog.v_school
+      union all select array_position($1::bigint[], course_id), name from catalog.v_seller_names where course_id = any ($1)) n
+    where name <> '' order by rank limit 1)"};
 
 // A design's courses without any pass, and the lessons that count in them.
 struct required_lessons
@@ -173,7 +175,7 @@ certificate_document build_certificate_document(db::transaction& tx, const desig
 {
     certificate_document out;
     out.language = d.language;
-    out.school = issuer_school_name(tx);
+    out.school = issuer_school_name(tx, d.courses);
     out.name = name;
     out.text = d.text;
     out.title = d.title;
@@ -190,9 +192,9 @@ certificate_document build_certificate_document(db::transaction& tx, const desig
     return out;
 }
 
-std::string issuer_school_name(db::transaction& tx)
+std::string issuer_school_name(db::transaction& tx, const std::vector<std::int64_t>& courses)
 {
-    return db::get_first<std::string>(tx.exec(select_issuer_school_name), "name")
+    return db::get_first<std::string>(tx.exec(select_issuer_school_name, courses), "name")
         .value_or(site::name_of_school());
 }
 

@@ -30,6 +30,7 @@ certificate_document build_certificate_document(
     db::transaction& tx, const design& d, const std::string& name);
 
 // The name under which the school issues.
-std::string issuer_school_name(db::transaction& tx);
+// Without a name of its own, the school goes by the name of the seller of `courses`.
+std::string issuer_school_name(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
 } // namespace coursegate::rewards

@@ -137,6 +137,9 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
     if (c.has_boomstream_key)
         all.push_back(connection_test_step(tr, path, steps.last_probe));
     all.push_back({tr.text(say("A video unlocks when its lesson is passed")), path + "/rules", {}, true});
+    if (steps.lacks_school_name)
+        all.push_back({tr.text(say("Students see “Coursegate” instead of the name of your school")),
+            "/admin/school", say("Set school name")});
     if (reading && reading->grade_book_plan)
         all.push_back(connected_students_step(tr, path, steps.students, g.urls.has_stepik_sign_in));
     else

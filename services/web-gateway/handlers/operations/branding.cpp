@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::string_view default_accent = "#1a56c4"; // site.css's default: choosing it stores no color
 constexpr site::image_field logo_field{"mark", {256, 256, 100 * 1024}, images::encode_png};
-constexpr base::uuid any_admin{}; // administrators and the admin token share one turn for uploads
+constexpr base::uuid any_admin{}; // people and the admin token share one turn for uploads
 
 std::string logo_path(const school_branding& s)
 {
@@ -97,6 +97,18 @@ http::response render_branding_page(
     return render_admin_page(g, who, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);
 }
 
+async::task<bool> may_brand(gateway& g, const visitor& who)
+{
+    auto body = [&](db::transaction& tx) { return may_brand_school(tx, who.user_id); };
+    co_return co_await g.db.read_once(body);
+}
+
+request_error branding_forbidden()
+{
+    return {site::error_kind::forbidden, site::slug::forbidden,
+        "Only an administrator can change the school's branding."};
+}
+
 // A crash before COMMIT changes nothing. After COMMIT the other gateways show the change, and so does this
 // one after its restart.
 async::task<school_branding> update_branding(gateway& g, const actor& by, const branding_input& params)
@@ -112,12 +124,20 @@ async::task<school_branding> update_branding(gateway& g, const actor& by, const 
 
 async::task<http::response> branding_page(gateway& g, http::request&, const visitor& who)
 {
+    if (!rights_of(who).can_edit_any())
+        throw branding_forbidden();
+    if (const bool is_allowed = co_await may_brand(g, who); !is_allowed) {
+        const nlohmann::json data{{"is_shared", true}};
+        co_return render_admin_page(g, who, "/admin/school", "branding", data);
+    }
     const auto now = co_await g.db.read_once(load_branding);
     co_return render_branding_page(g, who, now);
 }
 
 async::task<http::response> branding_form(gateway& g, http::request& request, const visitor& who)
 {
+    if (const bool is_allowed = co_await may_brand(g, who); !is_allowed)
+        throw branding_forbidden();
     std::string error;
     branding_input params;
     try {

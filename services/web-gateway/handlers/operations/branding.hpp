@@ -1,4 +1,5 @@
-// School branding: the name, logo and color shown on pages, in emails and in the Mini App. An admin sets them.
+// School branding: the name, logo and color shown on pages, in emails and in the Mini App. An admin sets them, or
+// an author who has the site to themselves.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"

@@ -1,6 +1,7 @@
 #include "storage/catalog/setup_checklist.hpp"
 
 #include "storage/audit_log.hpp"
+#include "storage/operations/branding.hpp"
 
 #include "coursegate/db/rows.hpp"
 
@@ -37,7 +38,9 @@ std::vector<setup_checklist> load_setup_checklists(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& viewer_id)
 {
     auto out = db::read_all<setup_checklist>(tx.exec(select_steps, courses, viewer_id, max_students_counted));
+    const bool lacks_name = !out.empty() && load_branding(tx).name.empty() && may_brand_school(tx, viewer_id);
     for (auto& steps : out) {
+        steps.lacks_school_name = lacks_name;
         steps.subscription = subscription_status_of(tx, steps.course_id);
         steps.last_probe = probe_status_of(tx, steps.course_id);
     }

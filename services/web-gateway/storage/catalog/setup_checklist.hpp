@@ -19,11 +19,12 @@ inline constexpr int max_students_counted = 1000; // a higher count makes no dif
 struct setup_checklist
 {
     std::int64_t course_id = 0;
-    int lessons = 0;           // 0: Stepik was not read yet
-    int with_video = 0;        // lessons that have a video
-    int students = 0;          // on Stepik
-    int with_account = 0;      // students who have an account here
-    bool has_telegram = false; // the viewer has linked the bot
+    int lessons = 0;                // 0: Stepik was not read yet
+    int with_video = 0;             // lessons that have a video
+    int students = 0;               // on Stepik
+    int with_account = 0;           // students who have an account here
+    bool has_telegram = false;      // the viewer has linked the bot
+    bool lacks_school_name = false; // and the viewer may set it
     subscription_status subscription{};
     probe_status last_probe{};
 };

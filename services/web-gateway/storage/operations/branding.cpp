@@ -16,6 +16,11 @@ constexpr db::statement select_has_content{"catalog.slice_opens_anything", R"(
       or exists (select from access.v_reserved_courses where slice = $1)
       or exists (select from catalog.v_item_ids where owner = $1) as is_so)"};
 
+constexpr db::statement select_may_brand{"catalog.may_brand_school", R"(
+    select exists (select from accounts.user_roles where user_id = $1 and role = 'admin')
+      or coalesce((select bool_and(exists (select from accounts.user_roles r
+        where r.user_id = $1 and r.role = 'author' and r.course_id = c.course_id)) from catalog.courses c), false) as is_so)"};
+
 constexpr db::statement select_logo{
     "catalog.mark_of_school", "select mark from catalog.school where mark_id = $1"};
 
@@ -43,6 +48,11 @@ school_branding load_branding(db::transaction& tx)
         out.mark_id = db::get_optional<base::uuid>(r, "mark_id");
     }
     return out;
+}
+
+bool may_brand_school(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::get<bool>(tx.exec(select_may_brand, user_id)[0], "is_so");
 }
 
 bool module_has_content(db::transaction& tx, const std::string& service)

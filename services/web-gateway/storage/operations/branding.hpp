@@ -20,6 +20,10 @@ struct school_branding
 };
 school_branding load_branding(db::transaction& tx);
 
+// Whether the user is an administrator, or an author of every connected course and of at least one. The branding covers
+// all courses, so on a shared site no author may change it.
+bool may_brand_school(db::transaction& tx, const base::uuid& user_id);
+
 // Whether this slice has sold, given or awarded anything, reserves a course, or has goods to sell.
 bool module_has_content(db::transaction& tx, const std::string& service);
 
