@@ -136,6 +136,7 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     const bool has_form = may_change && review.current && p.state != "cancelled";
     nlohmann::json data{{"post_id", base::to_string(post_id)}, {"typed", site::json_of(submitted)},
         {"heading", review.current ? review.current->title : p.subject_title}, {"is_gone", !review.current},
+        {"event_path", p.subject_kind == "show" && review.current ? "/admin/events/" + p.subject_id : ""},
         {"is_stored", !p.state.empty()}, {"is_cancelled", p.state == "cancelled"}, {"is_out", has_left},
         {"may_change", may_change}, {"has_form", has_form}, {"has_second", p.texts.size() > 1},
         {"held", {{p.held_because.value_or("none"), true}}}, {"copy_id", base::to_string(base::new_uuid())},

@@ -147,7 +147,7 @@ nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std
         out["menu_entries"].push_back(std::move(group));
         // Deeper pages have tabs or a link back of their own.
         if (pages.size() > 1 && std::ranges::any_of(pages, [&](const auto& p) { return p["path"] == here; }))
-            out["section_links"] = {{"section_name", pages[0]["name"]}, {"section_pages", pages}};
+            out["section_links"] = {{"section_pages", pages}};
     }
     return out;
 }
