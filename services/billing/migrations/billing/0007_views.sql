@@ -152,7 +152,7 @@ create view v_goods_sales as
     select o.order_id, g.item_id, o.number, o.user_id, o.state, o.quantity,
         case when o.state = 'refunded' then o.quantity else o.returned end as returned,
         o.currency, o.total, r.refunded, r.refund_state, o.came_by, o.created_at, o.paid_at,
-        o.given_by is not null as is_given, jsonb_array_length(o.contents) = 1 as is_alone
+        o.given_by is not null as is_given, jsonb_array_length(o.contents) = 1 as is_alone, o.given_by
     from orders o join order_goods g using (order_id) cross join lateral (
         select coalesce(sum(r.amount), 0)::bigint as refunded,
             case when bool_or(r.state = 'stuck') then 'stuck' when bool_or(r.state <> 'returned') then 'under_way'

@@ -102,19 +102,22 @@ create view attendances as
             case when s.is_live then watched_at(t) end) as came_at
     from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
 
--- Whether the show's staff know the holder of a gift by more than the address that they typed. In plpgsql, so that only
--- gifts pay for it.
+-- Whether the giver knows the holder of a gift by more than the address that they typed. A team's members create guests'
+-- accounts on the author's behalf. In plpgsql, so that only gifts pay for it.
 create function is_known_guest(t tickets) returns boolean
 language plpgsql stable security definer set search_path = tickets, pg_temp as $$
 declare
-    authors uuid[] := array(select user_id from accounts.v_roles join shows using (course_id)
-        where show_id = t.show_id and role = 'author');
+    giver text := (select given_by from billing.v_goods_sales where order_id = t.order_id limit 1);
+    creator text := (select made_by from accounts.v_emails where user_id = t.holder_id);
     courses bigint[] := array(select course_id from shows where show_id = t.show_id
-        union select course_id from accounts.v_roles where role = 'author' and user_id = any (authors));
+        union select course_id from accounts.v_roles where role = 'author' and 'user/' || user_id = giver);
 begin
     return t.holder_id is distinct from t.buyer_id
-        or exists (select from accounts.v_emails e join accounts.v_roles r on e.made_by = 'user/' || r.user_id
-            where e.user_id = t.holder_id and (r.role = 'admin' or r.user_id = any (authors)))
+        or (creator like 'user/%' and creator = giver) is true
+        or (exists (select from accounts.v_roles join shows using (course_id)
+                where show_id = t.show_id and role = 'author' and 'user/' || user_id = creator)
+            and not exists (select from accounts.v_contacts where user_id = t.holder_id)
+            and not exists (select from accounts.v_user_enrolments where user_id = t.holder_id))
         or exists (select from accounts.v_contacts where user_id = t.holder_id and course_id = any (courses))
         or exists (select from accounts.v_user_enrolments where user_id = t.holder_id and course_id = any (courses));
 end $$;
