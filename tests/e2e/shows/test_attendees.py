@@ -181,6 +181,14 @@ def test_gift_does_not_show_the_name_of_a_stranger(school):
     assert stranger.email in author.get(path) and "Тайное" not in author.get(path)
     assert names_on(author.get(f"{path}?q=taynoe")) == []
 
+    ((ticket, order),) = world.sql(
+        "select ticket_id::text, order_id::text from tickets.tickets where holder_id = %s", stranger.id
+    )
+    post(author, f"{path}/{ticket}/check-in")
+    world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "0", "reason": "a test"})
+    holders(world, show, 0)
+    assert "Тайное" not in author.get(path)
+
 
 def test_today_names_the_next_event(school):
     world, author = school.world, seller(school)

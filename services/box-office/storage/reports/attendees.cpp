@@ -27,10 +27,13 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
         where t.show_id = $1 and t.state = 'valid' and t.number > $4::bigint
           and ($7::uuid[] is null or coalesce(t.holder_id, $9) = any ($7))
           and not ($3 and (select came_at is not null from tickets.attendances a where a.ticket_id = t.ticket_id))
-        union all select null, null, null, user_id, trim(concat_ws(' ', n.first_name, n.last_name)), k.search_key
+        union all select null, null, null, user_id, coalesce(gift.name, trim(concat_ws(' ', n.first_name, n.last_name))),
+          coalesce(gift.search_key, k.search_key)
         from (select unnest($7::uuid[]) as user_id
           except select holder_id from tickets.tickets where show_id = $1 and state = 'valid') p
-        join accounts.v_names n using (user_id) join accounts.v_search_keys k using (user_id)) listed
+        join accounts.v_names n using (user_id) join accounts.v_search_keys k using (user_id)
+        left join lateral (select g.name, g.search_key from tickets.tickets t join tickets.ticket_names g using (ticket_id)
+          where t.show_id = $1 and t.holder_id = p.user_id and t.is_gift limit 1) gift on true) listed
       where $2 = '' or number::text = $2 or accounts.search_matches(search_key, $2, $8)
       order by $7 is not null and (number::text = $2) is not true, number, user_id offset $6 limit $5)
     select coalesce(p.ticket_id, $9) as ticket_id, coalesce(p.number, 0) as number, p.user_id, p.name,
