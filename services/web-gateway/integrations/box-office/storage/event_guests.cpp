@@ -36,6 +36,9 @@ constexpr db::statement select_guest_ticket{"accounts.ticket_of_guest", R"(
     select from accounts.users u join tickets.v_admitted a on a.user_id = u.id
     where lower(u.email) = lower($2) and a.show_id = $1 and a.why = 'ticket')"};
 
+constexpr db::statement select_account_of_host{
+    "accounts.guest_made_by_host", "select from accounts.v_emails where user_id = $1 and made_by = $2"};
+
 // The new account must not be a way around a block that the address's owner has set.
 constexpr db::statement copy_guest_blocks{"accounts.copy_blocks_to_guest", R"(
     insert into accounts.refused_senders (user_id, sender)
@@ -65,7 +68,9 @@ base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, 
         tx.exec(copy_guest_blocks, account->id, guest.email,
             db::bytea_param(keys.hmac("invited_address", input::normalize_mailbox(guest.email))), course_id);
     }
-    set_missing_name(tx, by, account->id, guest.name);
+    // Other people name their own accounts: rival authors and certificates show that name, too.
+    if (!tx.exec(select_account_of_host, account->id, scope.creator).empty())
+        set_missing_name(tx, by, account->id, guest.name);
     return account->id;
 }
 
