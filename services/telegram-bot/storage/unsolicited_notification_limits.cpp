@@ -109,7 +109,8 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     const auto sender_status = tx.exec(select_sender_status, n.user_id, n.fact, n.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
         return {"", token, is_student};
-    if (!is_student && is_offer && db::get<bool>(sender_status, "had_offer"))
+    const bool is_ticket = n.fact.starts_with("tickets/"); // each event needs its own
+    if (!is_student && is_offer && !is_ticket && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
     const bool is_counted = !is_student && !is_follow_up(n, sender_status);
     if (is_counted && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)

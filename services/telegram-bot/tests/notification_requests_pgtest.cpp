@@ -551,6 +551,20 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     CHECK(arrives(events::sender::school()));
 }
 
+TEST_CASE("a guest gets a ticket to a second event, but no second invitation")
+{
+    request_fixture d;
+    const auto arrives = [&](const std::string& fact) {
+        const int before = d.count_messages();
+        d.request_notification(
+            events::notice_wanted(events::sender::course(5), d.anna, fact, heading, heading));
+        return d.count_messages() > before;
+    };
+    CHECK(arrives("tickets/1/made/1"));
+    CHECK(arrives("tickets/2/made/2"));
+    CHECK_FALSE(arrives("invitation"));
+}
+
 TEST_CASE("a guest hears of a cancellation although the sender has reached the daily limit")
 {
     request_fixture d;
