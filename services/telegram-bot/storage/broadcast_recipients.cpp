@@ -20,9 +20,10 @@ namespace {
 
 // Statements about an audience are planned per call: most conditions are unused.
 
+// The example names nobody who was only given something.
 constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
     with found as (select * from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)),
-      example as (select user_id, course_id from found order by outcome is not null, user_id limit 1)
+      example as (select user_id, course_id, is_stranger from found order by outcome is not null, user_id limit 1)
     select n.*, f.*, l.lesson_id, coalesce(l.title, '') as lesson_title
     from (select count(*) filter (where outcome is null and bot <> '')::int as by_telegram,
         count(*) filter (where outcome is null and bot = '')::int as by_email,
@@ -30,12 +31,17 @@ constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
         count(*) filter (where outcome = 'limited')::int as limited,
         count(*) filter (where outcome is null and was_told)::int as told_before from found) n
     left join example e on true
-    cross join lateral telegram.personalization_data(e.user_id, coalesce(e.course_id, ($3::bigint[])[1]), $5) f
+    cross join lateral telegram.personalization_data(case when not e.is_stranger or $5::uuid = '00000000-0000-0000-0000-000000000000'
+        or exists (select from accounts.v_roles where user_id = $5::uuid and role = 'admin')
+        or exists (select from accounts.contacts_among(array[e.user_id], false, $3::bigint[], 'user/' || $5::uuid))
+      then e.user_id end, coalesce(e.course_id, ($3::bigint[])[1]), $5) f
     left join lateral telegram.next_lesson_of(e.user_id, coalesce(e.course_id, ($3::bigint[])[1])) l on true)",
     false};
 
 constexpr db::statement select_recipient{"telegram.select_recipient", R"(
-    select c.course_id, coalesce(nullif(concat_ws(' ', nullif(r.first_name, ''), nullif(r.last_name, '')), ''), n.email) as name,
+    select c.course_id, coalesce(case when k.is_student or k.is_contact or $4::boolean
+        or exists (select from accounts.contacts_among(array[$1::uuid], false, $2::bigint[], 'user/' || $3::uuid))
+        then nullif(concat_ws(' ', nullif(r.first_name, ''), nullif(r.last_name, '')), '') end, n.email) as name,
       coalesce(p.need, '') as need
     from accounts.v_readers r join accounts.v_notice_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
