@@ -48,7 +48,10 @@ constexpr db::statement select_last_comments{"numbers.comments",
     "select stars::int, words from stage.ratings where show_id = $1 and words <> '' order by rated_at desc limit 20"};
 
 constexpr db::statement select_listed_viewers{"numbers.viewers", R"(
-    select trim(concat_ws(' ', n.first_name, n.last_name)) as name, coalesce(e.email, '') as email, p.since, p.live_seconds,
+    select case when p.since is not null or exists (select from accounts.contacts_among(array[p.user_id], false,
+            array(select course_id from tickets.v_shows where show_id = $1::uuid), ''))
+        then trim(concat_ws(' ', n.first_name, n.last_name)) else '' end as name,
+        coalesce(e.email, '') as email, p.since, p.live_seconds,
         p.recording_seconds, p.has_seen_offer, case when $3 then p.has_bought end as has_bought, r.stars::int,
         coalesce(r.words, '') as words
     from stage.viewer_stats($1) p join accounts.v_names n using (user_id) left join accounts.v_emails e using (user_id)
