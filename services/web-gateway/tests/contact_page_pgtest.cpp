@@ -195,6 +195,9 @@ TEST_CASE(
     const auto unlocks = c.clara.get("/admin/grants");
     CHECK((unlocks.contains("nina@example.org") && !unlocks.contains("Nina") && !unlocks.contains(path)));
     CHECK(unlocks.contains(c.page_of(c.anna) + "\">Anna<"));
+    c.g.sql("update accounts.users set last_name = 'Secret' where id = '" + c.nina + "'");
+    CHECK_FALSE(c.clara.get("/admin/grants?student=Secret").contains("nina@example.org"));
+    c.g.sql("update accounts.users set last_name = '' where id = '" + c.nina + "'");
 
     SECTION("watching the gift")
     {

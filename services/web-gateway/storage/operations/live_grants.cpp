@@ -15,6 +15,7 @@ namespace {
 
 // The newest first. With $11: these grants alone, the last changed first. "u.id is not null" makes a
 // search an inner join, which starts from the people if few match, and from the newest grants if many do.
+// Somebody who has not accepted a gift is found only by email.
 constexpr db::statement select_grants{"access.watch_grants", R"(
     select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
@@ -26,7 +27,9 @@ constexpr db::statement select_grants{"access.watch_grants", R"(
     where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)
       and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or (u.id is not null and (
         accounts.search_matches(u.search_key, $4)
-          or u.stepik_user_id = case when $4 ~ '^[0-9]{1,18}$' then $4::bigint end)))
+          or u.stepik_user_id = case when $4 ~ '^[0-9]{1,18}$' then $4::bigint end)
+        and (g.entitled_by is null or $1 is null or accounts.search_matches(accounts.search_key(u.email), $4)
+          or exists (select from accounts.contacts_among(array[u.id], false, $1, '')))))
       and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)
       and ($9::uuid is null or g.grant_id < $9) and ($11::uuid[] is null or g.grant_id = any ($11))
