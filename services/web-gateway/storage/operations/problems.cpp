@@ -5,8 +5,12 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// Somebody who has not accepted a gift is known only by email. $2 is null for staff who see everybody.
 constexpr db::statement select_students{"accounts.select_students", R"(
-    select coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
+    select coalesce(u.email, '') as email, case when $2::bigint[] is null
+        or exists (select from accounts.contacts_among(array[u.id], false, $2::bigint[], ''))
+        or not exists (select from access.v_grants g where g.user_id = u.id and g.entitled_by is not null)
+      then concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) else '' end as name
     from unnest($1::uuid[]) with ordinality as f (user_id, nth) left join accounts.users u on u.id = f.user_id
     order by f.nth)"};
 
@@ -19,7 +23,7 @@ std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::
     for (const auto& f : found)
         students.push_back(f.user_id.value_or(base::uuid()));
     std::vector<staff_problem> out;
-    for (const auto& row : tx.exec(select_students, students))
+    for (const auto& row : tx.exec(select_students, students, may.viewable_courses()))
         out.push_back(
             {found[out.size()], db::get<std::string>(row, "email"), db::get<std::string>(row, "name")});
     return out;
