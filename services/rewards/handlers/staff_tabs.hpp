@@ -16,14 +16,12 @@ inline std::string certificates_tab_path(const site::visitor& who)
                                                                   : "/admin/rewards/designs";
 }
 
-// The value of `tab`. `chosen` is "certificates", "exams", "gifts" or "places". Tabs that the visitor can't open are
-// excluded.
+// The value of `tab`. `chosen` is "certificates", "exams" or "places". Tabs that the visitor can't open are excluded.
 inline nlohmann::json staff_tabs_data(const site::visitor& who, const std::string& chosen)
 {
     const bool has_course = site::rights_of(who, site::right::course).can_edit_any();
     return {{chosen, true}, {"first_path", certificates_tab_path(who)}, {"without_exams", !has_course},
-        {"without_places", !has_course},
-        {"without_gifts", !site::rights_of(who, site::right::owner).can_edit_any()}};
+        {"without_places", !has_course}};
 }
 
 } // namespace coursegate::rewards

@@ -12,7 +12,6 @@ using texts::say;
 http::response render_admin_page(
     const context& ctx, const visitor& who, std::string_view page, nlohmann::json data)
 {
-    data["tab"]["gifts"] = true;
     auto part = ctx.pages.render_content(page, data, site::reader_of(who));
     part.is_wide = true;
     if (data.contains("catalogue"))
