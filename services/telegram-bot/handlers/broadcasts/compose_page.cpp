@@ -118,9 +118,12 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
             b.to.who == audience::kind::filtered
                 ? v.plural(texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), n)
                 : v.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), n);
+    const bool has_schedule =
+        !b.text.empty() || !submitted.time_zone.empty(); // a rejected form keeps its time
+    data["has_schedule"] = has_schedule;
     if (submitted.time_zone.empty())
         submitted.time_zone = who.time_zone;
-    if (!b.text.empty())
+    if (has_schedule)
         data.update(site::time_choices(v, submitted.time()));
     if (!state.time_error.empty())
         data["wrong"]["send_at"] = state.time_error;
