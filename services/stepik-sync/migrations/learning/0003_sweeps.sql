@@ -107,4 +107,4 @@ create view v_faults as
                 else 'stepik' end as kind,
            course_id, null as user_id, null as since, null as n, students as people, null as detail,
            coalesce(reasons, to_jsonb(problems)) as reasons
-    from v_course_health where not ok and problems <> '{}';
+    from v_course_health where not ok and (problems <> '{}' or problem_names <> '{}');
