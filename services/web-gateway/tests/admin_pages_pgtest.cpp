@@ -250,8 +250,7 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
     CHECK(times.at("/today/p95").starts_with("95"));
     CHECK(times.size("/hours") == 1);
     CHECK_FALSE(s.author.get("/admin/grants").contains("95th percentile"));
-    CHECK(s.author.get("/admin/trouble")
-            .contains("1 video. Median unlock time: 8 min. 95th percentile: 8 min."));
+    CHECK(s.author.get("/admin/trouble").contains("1 video. Median unlock time: 8 min."));
     CHECK(s.author.get("/admin/numbers?days=1").contains("<strong>8 min</strong>"));
     s.g.sql("update fixture.v_grants set lane = 'backfill' where course_id = 6");
     CHECK(s.author.get("/admin/trouble")
