@@ -2,6 +2,7 @@
 
 #include "domain/catalog/rule_impact.hpp"
 
+#include "coursegate/base/text.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/db/transaction.hpp"
@@ -103,7 +104,8 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
                 continue;
             affected_person one;
             one.email = db::get<std::string>(r, "email");
-            one.name = db::get<std::string>(r, "first_name") + " " + db::get<std::string>(r, "last_name");
+            one.name = base::trimmed(
+                db::get<std::string>(r, "first_name") + " " + db::get<std::string>(r, "last_name"));
             one.user_id = db::get<base::uuid>(r, "id");
             one.lessons = std::move(gained);
             out.people.push_back(std::move(one));
