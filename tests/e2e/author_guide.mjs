@@ -53,7 +53,7 @@ const plans = {
       3: async (page) => assert.deepEqual(await page.locator('p.error').allInnerTexts(), []),
     },
     'Add videos': { Videos: see, 3: shows(/steps? to go/), 4: inTurn(soonShows('Download report'), link('Back to course overview')) },
-    'Name your school': { 'School name': 'Python School', Logo: see, 2: (page) => page.getByRole('banner').getByText('Python School').waitFor() },
+    'Name your school': { 0: open('/admin'), 'School name': 'Python School', Logo: see, 2: (page) => page.getByRole('banner').getByText('Python School').waitFor() },
     'Add links to your Stepik lessons': { 0: inTurn(cast('enrol_students'), openCourse) },
     'Change when videos unlock': { 'Applies to': see, Unlocks: see },
   },
@@ -72,7 +72,7 @@ const plans = {
   selling: {
     'Set up your shop': {
       'Seller name': async (page) => assert.equal(await page.getByLabel('Seller name').inputValue(), 'Python School'), 'Support contact': 'help@example.org',
-      'Business type': (page) => page.getByLabel(/^Sole proprietor/).check(), 'Legal name': 'Vera Ivanova', 'Tax ID': '500100732259',
+      'Business type': (page) => page.getByRole('radio', { name: /^Sole proprietor/ }).check(), 'Legal name': 'Vera Ivanova', 'Tax ID': '500100732259',
       'Terms of sale': 'Access is personal.', 'Privacy policy': 'We keep little.', 'Refund policy': 'Within 14 days.',
     },
     'Add a payment method': {
@@ -100,7 +100,7 @@ const plans = {
   },
   certificates: {
     'Create a certificate': { 0: openCourse, Title: 'Python basics', 'Signer name': 'Vera Ivanova', 'Download sample PDF': see },
-    'Send Telegram gifts': { 0: inTurn(cast('buy_stars'), open('/admin/rewards'), soonShows('Мария Соколова')), 1: soonShows('Gift recipients'), 'Gift message': 'Well done!', 3: press(/^Send/) },
+    'Send Telegram gifts': { 0: inTurn(cast('buy_stars'), open('/admin/rewards'), soonShows('Мария Соколова')), 1: soonShows('Gift message'), 'Gift message': 'Well done!', 3: press(/^Send/) },
     'Add a final exam': {
       'Import from Stepik': see, 'Create question': see,
       'Paste text or a table': inTurn(link('Paste text or a table'), (page) => page.locator('main textarea').fill('What is 2 + 2? {=4 ~5}'), press(/^Preview/), press(/^(Add|Import)/)),
@@ -110,7 +110,7 @@ const plans = {
   },
   'channels-and-posts': {
     'Connect a channel': { 1: cast('link_telegram'), 2: inTurn(cast('add_channel'), (page) => page.reload()), 'Connect channel': otherCase, 3: shows('School news') },
-    'Schedule a post': { 1: link('Code review'), 'Post text': see, 'Templates and language': see, 4: inTurn(press('Approve and publish now'), shows('Unpublish post')) },
+    'Schedule a post': { 1: link('Code review'), 'Post text': see, 'Templates and language': see, 4: inTurn(press('Approve and publish now'), soonShows('Unpublish post')) },
   },
   events: {
     'Create an event': {
@@ -118,11 +118,11 @@ const plans = {
       'Venue address': 'Main Street 1', 'Join link': otherCase, 'Course students, for free': see, 'Ticket name': 'Entry', Price: '0',
       'Write a post': see, 'Open studio': otherCase, 6: cast('register'),
     },
-    'Add a guest': { 'Guest name': 'Leo Speaker', Email: 'leo@example.org', 'Ticket type': see, 3: shows('Guest added') },
+    'Add a guest': { 'Guest name': 'Leo Speaker', Email: 'leo@example.org', 'Ticket type': see, 3: shows('The guest was added.') },
     'Check attendees in': {
       0: openEvent('Open evening'), 'Entrance name': 'Main door', 'Turn on camera': see,
       2: async (page) => page.goto(await page.locator('input[readonly]').first().inputValue()),
-      4: inTurn(openEvent('Open evening'), link('Attendees')), 6: press(/^Check in/),
+      4: inTurn(openEvent('Open evening'), link('Attendees')), 6: press(/^Check in Мария/),
     },
     'Track sales and attendance': {
       0: openEvent('Open evening'), 'Clicked the link': see, Registered: see, Attended: [see, undefined], 'Attended and bought': see,
@@ -152,7 +152,7 @@ const plans = {
       Messages: inTurn(open('/admin/letters'), link('Thank you')),
     },
     'Set up automated messages': { 0: open('/admin/letters'), 'View or edit message': see },
-    'Answer support questions': { 0: cast('ask_question'), 1: link(/Answer|Where is my certificate/), 'Your answer': 'In your library.', 'No reply needed': otherCase, 'Reply here': otherCase },
+    'Answer support questions': { 0: cast('ask_question'), 'Your answer': 'In your library.', 'No reply needed': otherCase, 'Reply here': otherCase },
   },
   analytics: {
     Today: { 0: cast('stall_boris'), 'Message these students': otherCase },
@@ -181,7 +181,7 @@ try {
   const page = await signIn(asked.link);
   for (const [guide, section, plan] of sections) {
     await followSteps(page, stepsOf(guide)[section], plan).catch(async (error) => {
-      failures.push(`${guide}: ${section}: ${error.message.split('\n').slice(0, 3).join(' ')}\n${page.url()}\n${await page.getByRole('main').innerText()}`);
+      failures.push(`${guide}: ${section}: ${error.message.slice(0, 400)}\n${page.url()}\n${(await page.getByRole('main').innerText()).replace(/\s+/g, ' ')}`);
     });
     await page.screenshot({ path: `${images}/guide/${guide}-${section.replace(/\W+/g, '-')}.png`, fullPage: true });
   }

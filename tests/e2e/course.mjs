@@ -89,6 +89,11 @@ async function connectFirstCourse(page, checkPage) {
   await page.getByRole('button', { name: 'Run test' }).click();
   await page.getByText(/^Connection test on .*: passed/).waitFor({ timeout: 200_000 });
   await checkPage('probe');
+  await page.getByRole('link', { name: 'Back to course overview' }).click();
+  await page.getByRole('link', { name: 'Set school name' }).click();
+  await page.getByLabel('School name').fill('Python School');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('banner').getByText('Python School').waitFor();
   await page.goto(`${site}/admin/courses/${course}`);
   await page.locator('.steps').waitFor({ state: 'detached' }); // the last of them is checked off once the students were read
   await page.getByRole('link', { name: 'Today' }).first().click();

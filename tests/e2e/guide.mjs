@@ -17,8 +17,9 @@ export function stepsOf(guide) {
   return Object.fromEntries(sections.filter(([, steps]) => steps.length > 0));
 }
 
+const escaped = (label) => label.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 // A label may go on with a unit or a count: “Price, rubles”, “Message (3)”.
-const patternOf = (label) => new RegExp(`^\\s*${label.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}(\\s*$|[,:] |\\s+[(\\d])`);
+const patternOf = (label) => new RegExp(`^\\s*${escaped(label)}(\\s*$|[,:] |\\s+[(\\d])`);
 
 function locatorsOf(page, label) {
   const name = patternOf(label);
@@ -29,6 +30,8 @@ function locatorsOf(page, label) {
     field: shown(page.getByLabel(name).and(page.locator('input, select, textarea'))),
     button: shown(buttonsIn(page.getByRole('main'))),
     menuEntry: shown(buttonsIn(page.getByRole('banner'))),
+    // For screen readers, the button of a row goes on with the row's name.
+    rowButton: shown(page.locator('main :is(a, button):has(.sr-only)').filter({ hasText: new RegExp(`^\\s*${escaped(label)} `) })),
     list: shown(page.locator('select').filter({ has: page.locator('option').filter({ hasText: name }) })),
     text: shown(page.getByText(name)),
   };
@@ -53,6 +56,7 @@ async function use(page, label, action) {
     await (isList ? found.field.selectOption({ label: action }) : found.field.fill(action));
   } else if (action === see) return;
   else if (await has('button')) await click(page, found.button);
+  else if (await has('rowButton')) await click(page, found.rowButton);
   else if (await has('field')) await found.field.check();
   else if (await has('menuEntry')) await click(page, found.menuEntry);
   else if (await has('list')) await found.list.selectOption({ label });

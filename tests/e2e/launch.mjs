@@ -26,7 +26,7 @@ await inBrowser('launch', async ({ signedIn, checkPage }) => {
 
   await create('Событие или вебинар');
   await type('Название', asked.webinar);
-  await click(author.getByLabel(/^Вебинар/));
+  await click(author.getByRole('radio', { name: /^Вебинар/ }));
   const zone = await author.locator('#time_zone').inputValue();
   await type(/^Начало/, new Date(Date.now() + 600_000).toLocaleString('sv', { timeZone: zone }).slice(0, 16).replace(' ', 'T'));
   await type(/^Описание/, 'Напишем игру вместе.');

@@ -35,7 +35,7 @@ const curator = await signInAs('curator', screens.phone);
 const checker = await signInAs('checker', { ...screens.phone, viewport: { width: 320, height: 640 }, javaScriptEnabled: false });
 
 assert.deepEqual(await menuOf(owner), ['Today', 'Contacts', 'Courses', 'Sales', 'Analytics']);
-assert.deepEqual(await menuOf(curator), ['Today', 'Contacts', 'Courses', 'Channels', 'Analytics']);
+assert.deepEqual(await menuOf(curator), ['Today', 'Contacts', 'Courses', 'Analytics']);
 assert.deepEqual(await menuOf(checker), ['Today', 'Courses']);
 assert.deepEqual(await kindsOf(owner), ['sales', 'homework', 'questions', 'stuck', 'stuck_student', 'away', 'ends']);
 assert.deepEqual(await kindsOf(curator), ['questions', 'stuck', 'stuck_student', 'away', 'ends']);
@@ -48,7 +48,7 @@ await checkPage(curator, 'curator');
 const headline = await owner.getByRole('heading', { level: 1 }).innerText();
 assert.equal(headline, 'Today 155 students were active, 6 passed lessons, 22 are stuck');
 for (const text of [headline, ...await linesOf(owner)]) assert.ok(bot.text.includes(text), `the bot lacks “${text}”:\n${bot.text}`);
-assert.deepEqual(bot.links.slice(0, -1), await owner.locator('.needs li a:first-child').evaluateAll((all) => all.map((a) => a.href)));
+assert.deepEqual(bot.links.slice(0, -1), await owner.locator('.needs li a:first-child:not(li > div > p:first-child a)').evaluateAll((all) => all.map((a) => a.href)));
 
 // Every task begins at Today. `before`: the clicks with the menu of twelve entries; null: the site could not do it.
 const counted = [];

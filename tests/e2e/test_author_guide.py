@@ -57,7 +57,7 @@ class Cast:
     def submit_homework(self):
         self.buy_product()
         eventually(60, "the package can be used", lambda: 'name="words"' in self._maria.get("/work"))
-        self._maria.send("/work", "/work/", words="Is my loop right?")
+        self._maria.send("/work", "/work/", address="https://github.com/maria/loops", words="Is my loop right?")
 
     def buy_stars(self):
         self._world.control("PUT", "/telegram/balance", {"stars": 1000})
@@ -86,7 +86,10 @@ def test_author_follows_the_guides(world):
     media, site = Media(world), {"APP_URL": world.gateway_url}
     mail = {"SMTP_URL": "smtp://127.0.0.1:1", "MAIL_FROM": "school@example.org"}  # No email has to arrive.
     world.start_all(web_gateway={**site, **mail, **media.for_gateway})
-    for daemon in ("telegram-bot", *(module for module in world.modules if module not in ("monitor", "webhook-sender"))):
+    for daemon in (
+        "telegram-bot",
+        *(module for module in world.modules if module not in ("monitor", "webhook-sender")),
+    ):
         world.start(daemon, **site, **{"stage": media.for_stage, "telegram-bot": mail}.get(daemon, {}))
     school = School.from_world(world)
     author = school.add_author(AUTHOR, first_name="Vera", last_name="Ivanova", locale="en")

@@ -126,8 +126,7 @@ TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[se
           payment + "', 250, now())");
     o.run_worker_until([&] { return o.query_order_state(order) == "paid"; });
     const auto page = o.get_page(o.author, "?currency=XTR");
-    REQUIRE(page_has(page, "spent on gifts sent by the bot"));
-    CHECK(page_has(page.substr(page.find("spent on gifts sent by the bot") - 30, 30), "74"));
+    CHECK(page_has(page, "Gifts sent by the bot</span> <strong>74"));
 }
 
 TEST_CASE(
@@ -271,6 +270,7 @@ TEST_CASE("an author's second course joins the shop with its first product", "[s
     seller_fixture o;
     CHECK(page_has(o.get_page(o.egor, "/new-product"), "Seller name"));
     CHECK_THAT(o.get_page(o.author, "/new-product"), !Catch::Contains("Course 6"));
+    o.sql("update billing.sellers set contact = 'clara@example.org'");
     o.author.authors_of.insert(6);
     CHECK(page_has(o.get_page(o.author, "/new-product"), "name=\"opens-6.0.0\">"));
     CHECK(page_has(o.get_page(o.author, "/new-product?course=6"), "name=\"opens-6.0.0\" checked>"));
@@ -631,7 +631,8 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     const auto order = "/orders/" + base::to_string(order_id);
     const auto payment = o.add_payment(order_id, "transfer");
     o.poll_payment_once(payment);
-    lacks(order, {"/arrived", "/admin/students"});
+    lacks(order, {"/arrived", "/admin/write"});
+    CHECK(page_has(o.get_page(member, order), "/admin/students/")); // there the member sees only the orders
     const auto arrived = [&](const site::visitor& who, const std::string& amount) {
         return o.post_sales_form(who, order + "/arrived",
             {{"once", o.new_id()}, {"payment", base::to_string(payment.payment_id)}, {"amount", amount}});

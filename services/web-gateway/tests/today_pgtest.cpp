@@ -119,7 +119,8 @@ TEST_CASE("a slice's row without a time stops neither Today nor the menu")
     s.g.wiring().navigation = slices::find("fulfilment").navigation;
     s.g.sql(R"(
     create or replace view accounts.v_own_today as
-    select kind, '{5}'::bigint[] as courses, null::timestamptz as since, null::text as path, null::text as currency, null::bigint as amount
+    select kind, '{5}'::bigint[] as courses, null::timestamptz as since, null::text as path, null::text as currency, null::bigint as amount,
+      null::text as title, null::text as time_zone, false as is_at_venue
     from unnest('{questions}'::text[]) kind)");
     s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
     const auto page = s.boris.get("/admin");

@@ -15,6 +15,11 @@ def school():
         world.assert_no_crashes()
 
 
+@pytest.fixture(scope="package")
+def publisher(school):
+    school.world.start("publisher", APP_URL=school.world.gateway_url)
+
+
 @pytest.fixture(autouse=True)
 def clean_up(school):
     yield

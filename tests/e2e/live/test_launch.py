@@ -11,9 +11,8 @@ from support.world import eventually
 WEBINAR, PRODUCT = "Первая программа за час", "Python за месяц"
 
 
-def test_launch_takes_at_most_ten_pages(school):
+def test_launch_takes_at_most_ten_pages(school, publisher):
     world = school.world
-    world.start("publisher", APP_URL=world.gateway_url)
     chat, _ = channels.connect_channel(school, title="Новости школы", username="launch_news")
     people = {name: box_office.add_person(school, name) for name in ("Борис", "Вика", "Глеб")}
     phones = {name: box_office.add_telegram(school, person) for name, person in people.items()}
@@ -33,7 +32,9 @@ def test_launch_takes_at_most_ten_pages(school):
         actions = {
             "register": register,
             "stream": lambda: encoders.enter_context(Encoder(ingest_url(school, show()))),
-            "pay": lambda: box_office.pay(school, eventually(120, "an order", lambda: world.sql(orders, PRODUCT))[0][0]),
+            "pay": lambda: box_office.pay(
+                school, eventually(120, "an order", lambda: world.sql(orders, PRODUCT))[0][0]
+            ),
         }
         with serve_callbacks(actions) as backstage:
             output = school.browse(
@@ -56,4 +57,4 @@ def test_launch_takes_at_most_ten_pages(school):
 
     eventually(120, "the viewer has the message", lambda: has_follow_up("Вика"))
     assert not has_follow_up("Борис") and not has_follow_up("Глеб")
-    world.stop("publisher")
+    world.sql("update billing.products set state = 'withdrawn' where title = %s", PRODUCT)  # other tests list the shop

@@ -62,12 +62,11 @@ def sales_today(author):
 
 
 @pytest.fixture(scope="module")
-def launch(school):
+def launch(school, publisher):
     """Seven people click, five register for free, and four of them watch. Of the four, one buys through the offer and
     gets 400 ₽ back, one buys and gets everything back, and one orders without paying. The no-show buys by a link."""
     wait_out_end_of_day(120)
     world, author = school.world, seller(school)
-    world.start("publisher", APP_URL=world.gateway_url)
     product = put_on_sale(author, {"RUB": "2000"}, title="Курс после вебинара")
     before = sales_today(author)
     show = add_live_show(school, (("Участие", "0", None),), minutes=60, title="Вебинар о циклах")
@@ -103,8 +102,7 @@ def launch(school):
     world.gateway("POST", f"/v1/orders/{refunded}/refund", {"amount": "2000", "reason": "changed their mind"})
     go_live(school, show, "over")
     yield {"show": show, "post": post, "before": before, "kept": kept, "overview": f"/admin{show['path']}"}
-    author.send(f"/admin/sales/products/{product}", f"/admin/sales/products/{product}/state", state="archived")
-    world.stop("publisher")
+    author.send(f"/admin/sales/products/{product}", f"/admin/sales/products/{product}/state", state="withdrawn")
 
 
 def test_today_and_sales_agree(school, launch):

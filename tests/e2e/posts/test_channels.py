@@ -101,7 +101,7 @@ def test_adding_the_bot_connects_the_channel(school, author, rival):
     path = f"/admin/channels/{channel}"
     assert author.phone.buttons(message)[0][2].endswith(path)
     page = author.get(path)
-    assert "Add subscribers" in page and "Post messages" not in page and "new-product" not in page
+    assert "Add subscribers" in page and "Post messages" not in page and "new-product?item" not in page
     assert channel not in rival.get("/admin/channels") and " 404 " in expect_rejection(lambda: rival.get(path))
 
     tg.set_rights(school, chat)
@@ -115,7 +115,7 @@ def test_public_channel_cannot_be_sold(school, author):
     chat = tg.add_channel(school, author.phone, username="open_club")
     path = f"/admin/channels/{stored_channel(school.world, chat)}"
     page = author.get(path)
-    assert "be sold or granted" in page and "new-product" not in page and f'action="{path}/check"' in page
+    assert "be sold or granted" in page and "new-product?item" not in page and f'action="{path}/check"' in page
     csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
     assert "be sold or granted" in expect_rejection(
         lambda: author.get(path, {"csrf": csrf, "deed": "give", "with_course": "on"})
@@ -123,7 +123,9 @@ def test_public_channel_cannot_be_sold(school, author):
     tg.change_chat(school, chat, username="")
     # The check passes over a channel whose update the bot is storing at that moment.
     eventually(
-        120, "the check finds the channel closed", lambda: "new-product" in author.get(f"{path}/check", {"csrf": csrf})
+        120,
+        "the check finds the channel closed",
+        lambda: "new-product?item" in author.get(f"{path}/check", {"csrf": csrf}),
     )
 
 
@@ -318,7 +320,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
     stored_channel(world, chat, "held_rights is not null")
-    assert "new-product" in rival.send(path, path)
+    assert "new-product?item" in rival.send(path, path)
     assert stored_channel(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in expect_rejection(
         lambda: author.get(path)
     )

@@ -14,7 +14,6 @@ from support.rejected_requests import expect_rejection
 from support.world import COURSE, call, eventually
 
 from .test_check_in import scan, upload_scans
-from .test_ticket_email import mailbox  # noqa: F401
 
 FREE = (("Вход", "0", None),)
 
@@ -140,7 +139,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
     assert call(world.gateway_url, "GET", f"{front}/list")[1]["tickets"] == [[number, 1, ""]]
 
 
-def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, mailbox):  # noqa: F811
+def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, mailbox):
     world, author = school.world, seller(school)
     show = add_show(school, places=3, is_live=True, hours=2)
     path, new = f"/admin{show['path']}/guests", f"speaker-{uuid.uuid4().hex[:8]}@example.org"

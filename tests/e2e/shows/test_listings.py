@@ -161,7 +161,7 @@ def test_seller_who_issues_receipts_is_reminded_of_the_second(school):
     eventually(
         120, "the seller is reminded", lambda: "Выдайте чек зачёта" in author.get(f"/admin/sales/orders/{paid}"), 0.5
     )
-    today = re.search(rf'href="([^"]*q={kind})"', author.get("/admin"))[1]
+    today = re.search(rf'href="([^"]*product={kind})"', author.get("/admin"))[1]
     assert paid in author.get(html.unescape(today))
 
 

@@ -1,40 +1,11 @@
 """An order sends one email, which is enough at the entrance, as Python's parser and zbar read it."""
-import collections
-import email
-import email.policy
 import re
 import subprocess
 
-import pytest
-from aiosmtpd.controller import Controller
-
 from support.box_office import add_person, add_show, buy
-from support.world import eventually, free_port
+from support.world import eventually
 
 from .test_wallet import NEXT_YEAR, assert_not_logged, code_of, decode_qr
-
-
-class Mailbox(collections.defaultdict):
-    async def handle_DATA(self, _server, _session, envelope):
-        self[envelope.rcpt_tos[0]].append(email.message_from_bytes(envelope.content, policy=email.policy.strict))
-        return "250 OK"
-
-
-@pytest.fixture
-def mailbox(school):
-    world, (bot, settings) = school.world, school.world.started["telegram-bot"]
-    server = Controller(Mailbox(list), hostname="127.0.0.1", port=free_port(), ready_timeout=30)
-    server.start()
-    world.sql(
-        "insert into catalog.school (name) values ('Школа <Анны>') on conflict (is_it) do update set name = excluded.name"
-    )
-    world.stop(bot)
-    world.start(bot, **settings, SMTP_URL=f"smtp://127.0.0.1:{server.port}", MAIL_FROM="school@example.org")
-    yield server.handler
-    world.sql("update catalog.school set name = ''")
-    world.stop(bot)
-    world.start(bot, **settings)
-    server.stop()
 
 
 def assert_admits(message, codes, *texts):
