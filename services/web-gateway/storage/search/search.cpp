@@ -39,6 +39,7 @@ constexpr db::statement select_contacts{"accounts.search_contacts", R"(
     false};
 
 // Each branch has one condition, which reaches the indexes behind the view. A null array of courses means all.
+// Planning takes longer than running, and cardinality() lets the planner drop a branch that has nothing to look for.
 constexpr db::statement select_rows{"accounts.search_rows", R"(
     select r.* from jsonb_to_recordset($1) k (kind text, viewable bigint[], editable bigint[])
     cross join lateral (
@@ -49,9 +50,10 @@ constexpr db::statement select_rows{"accounts.search_rows", R"(
         select distinct on (path, title) kind, title, path, coalesce(note, '') as note, user_id,
           coalesce(detail, '') as detail, since, time_zone, is_at_venue is true as is_at_venue,
           coalesce(currency, '') as currency, coalesce(amount, 0) as amount, rank
-        from (select *, 0 as rank from visible where match_code = any ($4::text[])
-          union all select *, 0 from visible where match_id = any ($5::uuid[])
-          union all select *, ($7::int[])[array_position($6::uuid[], match_user)] from visible where match_user = any ($6)
+        from (select *, 0 as rank from visible where cardinality($4::text[]) > 0 and match_code = any ($4)
+          union all select *, 0 from visible where cardinality($5::uuid[]) > 0 and match_id = any ($5)
+          union all select *, ($7::int[])[array_position($6::uuid[], match_user)] from visible
+            where cardinality($6) > 0 and match_user = any ($6)
           union all select *, case when $3 = 'typo' then 4 else accounts.search_rank(match_key, $2) end
             from (select * from visible where accounts.search_matches(match_key, $2, $3) limit $8) by_key) matches
         order by path, title, rank) once
