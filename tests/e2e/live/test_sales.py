@@ -183,7 +183,7 @@ def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
     assert codes_of(e) == [(discount["code"], 33)] and discount["prices"] == {"RUB": "1005.00", "XTR": "603"}
 
     page = html.unescape(anna.get(e.page))
-    assert re.search(r"data-price>1\s005\s₽.*data-regular-price>1\s500\s₽.*Скидка закончится \w+ в \d", page, re.S)
+    assert re.search(r"data-price>1\s005\s₽.*data-regular-price>1\s500\s₽.*Скидка закончится [\w ]+ в \d", page, re.S)
     link = re.search(r'data-buy href="([^"]+)"', page)[1]
     assert discount["code"] in re.search(r'href="/login\?next=[^"]+way[^"]+"', Visitor(world.gateway_url).get(link))[0]
     paid = anna.send(link, f"/shop/{e.product}/order", way="yookassa RUB 100500")
