@@ -120,7 +120,7 @@ def slow(slow_log):
 def send_broadcast(school, audience):
     """Returns the broadcast's id and its number of recipients. It is stopped as soon as they are chosen."""
     api = school.world.gateway
-    request = {"course_id": COURSE, "audience": audience, "text": f"Hello, {{name}}! This is no. {uuid.uuid4()}."}
+    request = {"course_id": COURSE, "audience": audience, "text": "Hello, {{name}}! No. " + str(uuid.uuid4())}
     api("POST", "/v1/broadcast-previews", request)
     broadcast = api("POST", "/v1/broadcasts", request)["broadcast_id"]
     path = f"/v1/broadcasts/{broadcast}"
