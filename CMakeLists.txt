@@ -23,6 +23,8 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wnon-virtual-dtor -Woverloaded-virtual -Werror)
+# A source must agree with its precompiled header on this option, which some libraries add on some Debian releases.
+add_compile_options(-pthread)
 add_link_options(-fuse-ld=mold -Wl,--as-needed)
 
 if(SANITIZE)
