@@ -1,5 +1,6 @@
 """An operator rotates logins and keys, backs up to S3, and restores to a point in time. Then the machine is lost,
 and another one takes over with nothing but the package and a copy of one file. Videos unlock after each step."""
+import ipaddress
 import re
 import subprocess
 import types
@@ -19,7 +20,9 @@ BACKUP_CONFIG = "/etc/pgbackrest/coursegate.conf"
 def s3(tmp_path):
     """An S3 server that containers can reach."""
     require_docker()
-    address = run("docker", "network", "inspect", "-f", "{{(index .IPAM.Config 0).Gateway}}", "bridge")
+    # An engine that has just been installed reports no gateway, so we take the subnet's first address.
+    subnet = run("docker", "network", "inspect", "-f", "{{(index .IPAM.Config 0).Subnet}}", "bridge")
+    address = str(ipaddress.ip_network(subnet)[1])
     port = free_port()
     make_certificate("s3.test", tmp_path / "key.pem", tmp_path / "s3.pem")
     run("npm", "install", "--prefix", tmp_path / "npm", "--no-audit", "--no-fund", "s3rver@3.7.1")
