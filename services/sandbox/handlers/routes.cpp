@@ -186,10 +186,11 @@ std::vector<http::route> routes(world& w, fault_injector& st, stepik_api& stepik
             out.push_back({method, pattern, yookassa});
         out.push_back({method, "/crypto-pay/api/{method}", crypto_pay});
     }
-    for (const auto* pattern :
-        {"checkout/sessions", "checkout/sessions/{item}", "refunds", "refunds/{item}", "disputes"})
+    for (const auto* pattern : {"checkout/sessions", "checkout/sessions/{item}", "refunds", "refunds/{item}",
+             "disputes", "payment_intents", "payment_intents/{item}", "payment_methods/{item}"})
         out.push_back({"GET", std::string("/stripe/v1/") + pattern, stripe});
-    for (const auto* pattern : {"checkout/sessions", "checkout/sessions/{item}/expire", "refunds"})
+    for (const auto* pattern : {"checkout/sessions", "checkout/sessions/{item}/expire", "refunds",
+             "payment_intents", "payment_methods/{item}/detach"})
         out.push_back({"POST", std::string("/stripe/v1/") + pattern, stripe});
     const auto model = [&](http::request& r) {
         return st.handle(target::model, r, [&](response_info&) { return handle_model_request(w, r); });

@@ -22,6 +22,7 @@ void stripe_checkout::reset()
     sessions_.clear();
     refunds_.clear();
     disputes_.clear();
+    cards_.clear();
     calls_.clear();
 }
 
@@ -80,8 +81,47 @@ bool stripe_checkout::pay_session(session& s)
     s.status = "complete";
     s.decline_code.clear();
     s.paid_at = clock_.now();
+    if (s.saves_card) {
+        s.customer = new_id("cus_");
+        s.card = new_id("pm_");
+        cards_[s.card] = {s.account, s.customer, ""};
+    }
     emit_event("checkout.session.completed", s);
     return true;
+}
+
+saved_card& stripe_checkout::require_card(const std::string& of_account, const std::string& id)
+{
+    const auto at = cards_.find(id);
+    if (at == cards_.end() || at->second.account != of_account)
+        throw api_error(404, "resource_missing", "No such PaymentMethod: '" + id + "'", "payment_method");
+    return at->second;
+}
+
+void stripe_checkout::detach_card(const std::string& of_account, const std::string& id)
+{
+    auto& card = require_card(of_account, id);
+    if (card.customer.empty())
+        throw api_error(400, "", "The payment method is not attached to a customer.");
+    card.customer.clear();
+}
+
+session& stripe_checkout::charge_saved_card(session params)
+{
+    const auto& card = require_card(params.account, params.card);
+    if (card.customer.empty() || card.customer != params.customer)
+        throw api_error(
+            400, "", "The payment method is not attached to this customer, and may not be used again.");
+    params.is_off_session = true;
+    params.status = "complete";
+    params.created_at = std::chrono::floor<std::chrono::seconds>(clock_.now());
+    params.decline_code = card.decline_code;
+    if (card.decline_code.empty())
+        params.paid_at = clock_.now();
+    auto& out = sessions_.emplace_back(std::move(params));
+    ensure_payment_intent(out);
+    out.id = out.intent;
+    return out;
 }
 
 bool stripe_checkout::decline_card(session& s, std::string code)

@@ -60,6 +60,16 @@ struct session
     std::string decline_code; // of the last attempt
     std::optional<base::time_point> paid_at;
     std::int64_t refunded = 0;
+    bool saves_card = false;
+    std::string customer, card;  // "cus_…" and "pm_…", once a card is saved or charged
+    bool is_off_session = false; // a PaymentIntent alone, which charges a saved card; `id` is then its own
+};
+
+struct saved_card
+{
+    std::string account;
+    std::string customer;     // empty: it was detached
+    std::string decline_code; // empty: charges succeed
 };
 
 // A refund or a dispute.
@@ -79,6 +89,7 @@ struct cached_response
 {
     std::string request, response;
     base::time_point at{};
+    int status = 200;
 };
 
 class stripe_checkout
@@ -99,6 +110,10 @@ public:
 
     // `params.url` is the prefix of the hosted page's URL; a default `params.expires_at` means 24 hours.
     session& create_session(session params);
+    // Charges `params.card` at once. If the card declines, the result has a `decline_code` and is not paid.
+    session& charge_saved_card(session params);
+    saved_card& require_card(const std::string& account, const std::string& id);
+    void detach_card(const std::string& account, const std::string& id);
     reversal& create_refund(session& s, std::optional<std::int64_t> amount, metadata extra, std::string by);
 
     // Changes caused by the buyer or by time. False: the session is not open, and nothing changes.
@@ -127,6 +142,7 @@ private:
     const settings& settings_;
     std::deque<session> sessions_;
     std::deque<reversal> refunds_, disputes_;
+    std::map<std::string, saved_card> cards_;
     std::map<std::string, session*, std::less<>> by_id_;
     std::map<std::pair<std::string, std::string>, cached_response> calls_;
 };

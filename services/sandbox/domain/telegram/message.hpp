@@ -39,6 +39,8 @@ struct contact
     std::int64_t user = 0;
 };
 
+inline constexpr std::chrono::seconds subscription_period{2'592'000};
+
 // A bot's invoice in Stars.
 struct invoice
 {
@@ -46,6 +48,7 @@ struct invoice
     std::int64_t bot = 0;
     std::string title, description, payload;
     std::int64_t stars = 0;
+    bool is_subscription = false;
 };
 
 // A payment or refund of an invoice.
@@ -54,6 +57,8 @@ struct receipt
     std::shared_ptr<const telegram::invoice> of;
     std::string charge; // the payment's id; its refund has the same
     bool is_refund = false;
+    bool is_renewal = false;
+    base::time_point expires_at{}; // of a subscription
 };
 
 // The page or image that a text shows with it. Telegram would fetch it; the sandbox keeps the URL.

@@ -45,6 +45,15 @@ struct star_transaction
     std::shared_ptr<const bought_gift> gift{};
 };
 
+struct star_subscription
+{
+    std::shared_ptr<const telegram::invoice> invoice;
+    std::int64_t person = 0;
+    std::string first_charge;
+    base::time_point expires_at{};
+    std::string state = "active"; // "canceled" by the payer, "bot_canceled", "failed"
+};
+
 struct bot
 {
     std::int64_t id = 0;
@@ -67,7 +76,8 @@ struct bot
     std::int64_t changes = 0; // counts profile changes, for pages that show the profile
 
     std::vector<star_transaction> stars; // the oldest first
-    std::int64_t granted_stars = 0;      // by the control API, without a transaction
+    std::vector<star_subscription> subscriptions;
+    std::int64_t granted_stars = 0; // by the control API, without a transaction
     std::int64_t balance() const;
 
     // Calls whose connection was dropped, and which take effect at this time (fault_kind::drop_late).
@@ -230,6 +240,10 @@ public:
     std::shared_ptr<const telegram::invoice> store_invoice(bot& b, telegram::invoice i); // assigns its link
     void answer_checkout(bot& b, const std::string& id, bool is_agreed, std::string error);
     void refund_stars(bot& b, std::int64_t person, const std::string& charge);
+    void cancel_subscription(bot& b, std::int64_t person, const std::string& first_charge);
+    void cancel_own_subscriptions(const account& person);
+    // Charges each subscription that has expired. Those of the people in `without_stars` fail.
+    void renew_subscriptions(const std::vector<std::int64_t>& without_stars);
 
     // Gifts: messenger_for_gifts.cpp
     void send_gift(

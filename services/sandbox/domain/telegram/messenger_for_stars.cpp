@@ -13,6 +13,12 @@ constexpr std::chrono::seconds checkout_timeout{10};               // for the bo
 constexpr std::chrono::seconds checkout_update_ttl{150};           // in the bot's queue
 constexpr int max_title_length = 32, max_description_length = 255; // characters
 constexpr std::size_t max_payload_bytes = 128;                     // bytes
+constexpr std::int64_t max_subscription_price = 10'000;
+
+std::string new_charge_id()
+{
+    return "SBX" + base::to_hex(base::random_bytes(16));
+}
 
 bool has_valid_length(const std::string& text, int max_value)
 {
@@ -36,7 +42,7 @@ std::shared_ptr<const invoice> messenger::store_invoice(bot& b, telegram::invoic
         throw bad_request("STARS_INVOICE_INVALID");
     if (i.payload.empty() || i.payload.size() > max_payload_bytes)
         throw bad_request("INVOICE_PAYLOAD_INVALID");
-    if (i.stars < 1)
+    if (i.stars < 1 || (i.is_subscription && i.stars > max_subscription_price))
         throw bad_request("CURRENCY_TOTAL_AMOUNT_INVALID");
     i.bot = b.id;
     i.slug = base::to_hex(base::random_bytes(12));
@@ -74,8 +80,49 @@ void messenger::answer_checkout(bot& b, const std::string& id, bool is_agreed, s
     c.answered_at = now();
     c.error = is_agreed ? "" : std::move(error);
     c.is = is_agreed ? checkout::state::paid : checkout::state::refused;
-    if (is_agreed)
-        write_receipt(b, c.person, {c.invoice, "SBX" + base::to_hex(base::random_bytes(16)), false});
+    if (!is_agreed)
+        return;
+    const telegram::receipt paid{c.invoice, new_charge_id(), false, false, now() + subscription_period};
+    if (c.invoice->is_subscription)
+        b.subscriptions.push_back({c.invoice, c.person, paid.charge, paid.expires_at});
+    write_receipt(b, c.person, paid);
+}
+
+// Only the first charge names a subscription (core.telegram.org/method/payments.botCancelStarsSubscription).
+void messenger::cancel_subscription(bot& b, std::int64_t person, const std::string& first_charge)
+{
+    const auto s = std::ranges::find(b.subscriptions, first_charge, &star_subscription::first_charge);
+    if (s == b.subscriptions.end())
+        throw bad_request("CHARGE_ID_INVALID");
+    if (s->person != person)
+        throw bad_request("USER_ID_INVALID");
+    s->state = "bot_canceled";
+}
+
+void messenger::cancel_own_subscriptions(const account& person)
+{
+    for (auto& [id, b] : bots_)
+        for (auto& s : b.subscriptions)
+            if (s.person == person.id && s.state == "active") {
+                s.state = "canceled";
+                enqueue_update(b, subscription_update{s.person, s.invoice->payload, s.state});
+            }
+}
+
+void messenger::renew_subscriptions(const std::vector<std::int64_t>& without_stars)
+{
+    for (auto& [id, b] : bots_)
+        for (auto& s : b.subscriptions) {
+            if (s.state != "active" || s.expires_at > now())
+                continue;
+            if (std::ranges::count(without_stars, s.person) > 0) {
+                s.state = "failed";
+                enqueue_update(b, subscription_update{s.person, s.invoice->payload, s.state});
+                continue;
+            }
+            s.expires_at = now() + subscription_period;
+            write_receipt(b, s.person, {s.invoice, new_charge_id(), false, true, s.expires_at});
+        }
 }
 
 void messenger::refund_stars(bot& b, std::int64_t person, const std::string& charge)

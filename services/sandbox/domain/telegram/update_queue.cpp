@@ -27,8 +27,8 @@ std::string_view update::type() const
         return "channel_post";
     if (const auto* const c = std::get_if<member_update>(&what); c != nullptr && c->is_about_bot)
         return "my_chat_member";
-    static constexpr std::string_view types[]{
-        "message", "callback_query", "chat_member", "pre_checkout_query", "chat_join_request"};
+    static constexpr std::string_view types[]{"message", "callback_query", "chat_member",
+        "pre_checkout_query", "chat_join_request", "subscription"};
     return types[what.index()];
 }
 
@@ -43,6 +43,8 @@ std::pair<int, std::int64_t> update::ordering_key() const
         return {kind, c->from};
     if (const auto* const r = std::get_if<join_request>(&what))
         return {kind, r->from};
+    if (const auto* const s = std::get_if<subscription_update>(&what))
+        return {kind, s->from};
     const auto& change = std::get<member_update>(what);
     return change.is_about_bot ? std::pair(kind, change.chat)
                                : update{.what = join_request{0, change.who, {}, {}}}.ordering_key();

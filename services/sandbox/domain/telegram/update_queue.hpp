@@ -41,10 +41,19 @@ struct pre_checkout_query
     std::shared_ptr<const telegram::invoice> invoice;
 };
 
+// A payer has cancelled a subscription, or its renewal has failed.
+struct subscription_update
+{
+    std::int64_t from = 0;
+    std::string payload;
+    std::string state; // "canceled", "failed"
+};
+
 struct update
 {
     std::int32_t id = 0;
-    using content = std::variant<message, callback_query, member_update, pre_checkout_query, join_request>;
+    using content = std::variant<message, callback_query, member_update, pre_checkout_query, join_request,
+        subscription_update>;
     content what;
     base::time_point expires_at{};
 

@@ -58,6 +58,12 @@ refund* yookassa_shop::find_refund(std::string_view id)
 
 payment& yookassa_shop::create_payment(const shop& s, payment_params params)
 {
+    if ((params.saves_method || !params.saved_method.empty()) && !s.allows_recurring)
+        throw api_error(403, "forbidden", "This store can't make recurring payments. Contact your manager");
+    const auto* const saved = find_payment(params.saved_method);
+    if (!params.saved_method.empty() &&
+        (saved == nullptr || saved->shop != s.id || !saved->params.saves_method || !saved->paid_at))
+        throw invalid_parameter("payment_method_id", "There is no such saved payment method");
     payment p;
     p.id = new_id();
     p.shop = s.id;
@@ -67,7 +73,12 @@ payment& yookassa_shop::create_payment(const shop& s, payment_params params)
     p.created_at = clock_.now();
     p.expires_at = p.created_at + 1h;
     payment_indexes_.emplace(p.id, payments_.size());
-    return payments_.emplace_back(std::move(p));
+    auto& out = payments_.emplace_back(std::move(p));
+    if (saved != nullptr && saved->decline_reason.empty())
+        pay(out);
+    else if (saved != nullptr)
+        decline_payment(out, "payment_network", saved->decline_reason);
+    return out;
 }
 
 bool yookassa_shop::pay(payment& p)

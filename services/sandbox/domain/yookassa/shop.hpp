@@ -25,6 +25,7 @@ struct shop
     std::string secret_key;
     std::string webhook_url; // set in YooKassa's dashboard; empty: no webhooks
     bool sends_receipts = true;
+    bool allows_recurring = true; // a live shop has to ask its manager
 };
 
 enum class state
@@ -68,6 +69,8 @@ struct payment_params
     std::map<std::string, std::string> metadata;
     std::string customer; // email or phone of the receipt
     receipt_items items;
+    bool saves_method = false;
+    std::string saved_method; // charged at once, without the buyer: the id of the payment that saved it
 };
 
 struct payment
@@ -81,6 +84,7 @@ struct payment
     base::time_point expires_at{}; // while it is pending or waits for capture
     std::optional<base::time_point> paid_at, captured_at;
     std::string canceled_by, cancel_reason;
+    std::string decline_reason; // for charges of the method that this payment saved; empty: they succeed
 };
 
 struct refund

@@ -216,6 +216,22 @@ http::response decline_payment(world& w, const http::request& r)
     return control_response(payment_summary_json(w, p));
 }
 
+// From now on the bank declines charges of the card that this payment saved. An empty reason ends that.
+http::response set_saved_card(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const auto reason = f.text("reason").value_or("");
+    f.reject_unknown();
+    const auto p = find_any_payment(w, r);
+    if (p.at_stripe != nullptr && !p.at_stripe->card.empty())
+        w.stripe.require_card(p.at_stripe->account, p.at_stripe->card).decline_code = reason;
+    else if (p.at_yookassa != nullptr && p.at_yookassa->params.saves_method)
+        p.at_yookassa->decline_reason = reason;
+    else
+        throw conflict_error("payment", "the payment has saved no card");
+    return control_response(payment_summary_json(w, p));
+}
+
 // A refund that the shop's owner makes manually.
 http::response refund_from_dashboard(world& w, const http::request& r)
 {
@@ -332,6 +348,7 @@ http::response set_yookassa_shop(world& w, const http::request& r)
     s.secret_key = f.text("secret_key").value_or(s.secret_key);
     s.webhook_url = read_webhook_url(f, s.webhook_url);
     s.sends_receipts = f.flag("receipts").value_or(s.sends_receipts);
+    s.allows_recurring = f.flag("recurring").value_or(s.allows_recurring);
     f.reject_unknown();
     w.yookassa.shops[id] = s;
     return list_shops(w, r);
@@ -385,6 +402,7 @@ std::vector<http::route> payment_routes(world& w, payment_webhooks& webhooks)
         {"PUT", "payments/crypto-pay", set_crypto_pay_app},
         {"GET", "payments/{payment}", show_payment},
         {"POST", "payments/{payment}/refuse", decline_payment},
+        {"POST", "payments/{payment}/card", set_saved_card},
         {"POST", "payments/{payment}/refund", refund_from_dashboard},
         {"POST", "payments/{payment}/dispute", dispute_payment},
         {"POST", "payments/refunds/{refund}", settle_refund},

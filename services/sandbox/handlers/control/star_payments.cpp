@@ -1,4 +1,4 @@
-// People pay bots' invoices in Telegram's Stars; every person has enough Stars.
+// People pay bots' invoices in Telegram's Stars; every person has enough Stars, unless a renewal says otherwise.
 #include "handlers/control/routes.hpp"
 #include "handlers/control/telegram_helpers.hpp"
 
@@ -19,8 +19,9 @@ std::shared_ptr<const telegram::invoice> require_invoice(world& w, const std::st
 http::response show_invoice(world& w, const http::request& r)
 {
     const auto i = require_invoice(w, r.path_parameters.at("invoice"));
-    return control_response(json{{"invoice", i->slug}, {"bot", i->bot}, {"title", i->title},
-        {"description", i->description}, {"payload", i->payload}, {"stars", i->stars}});
+    return control_response(
+        json{{"invoice", i->slug}, {"bot", i->bot}, {"title", i->title}, {"description", i->description},
+            {"payload", i->payload}, {"stars", i->stars}, {"is_subscription", i->is_subscription}});
 }
 
 // The state is "asked" until the bot answers. After ten seconds an answer is too late, which the app shows.
@@ -50,6 +51,25 @@ http::response show_checkout(world& w, const http::request& r)
     return control_response(checkout_json(*c));
 }
 
+// Telegram does this by itself; here a test decides when.
+http::response renew_subscriptions(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const auto without_stars = f.integers("without_stars");
+    f.reject_unknown();
+    w.messenger.renew_subscriptions(without_stars);
+    return control_response(json::object());
+}
+
+http::response cancel_own_subscriptions(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const auto& who = require_person(w, f);
+    f.reject_unknown();
+    w.messenger.cancel_own_subscriptions(who);
+    return control_response(json::object());
+}
+
 } // namespace
 
 std::vector<http::route> star_routes(world& w)
@@ -58,6 +78,8 @@ std::vector<http::route> star_routes(world& w)
                                  {"GET", "telegram/invoices/{invoice}", show_invoice},
                                  {"POST", "telegram/pay", pay_invoice},
                                  {"GET", "telegram/checkouts/{checkout}", show_checkout},
+                                 {"POST", "telegram/subscriptions/renew", renew_subscriptions},
+                                 {"POST", "telegram/subscriptions/cancel", cancel_own_subscriptions},
                              });
 }
 

@@ -110,6 +110,9 @@ json create_checkout_session(
     s.email = p.text("customer_email");
     s.description = p.text("payment_intent_data[description]");
     p.text("payment_intent_data[capture_method]"); // every payment is captured at once
+    p.text("payment_method_types[0]");             // and by card
+    const bool makes_customer = p.text("customer_creation") == "always";
+    s.saves_card = p.text("payment_intent_data[setup_future_usage]") == "off_session" && makes_customer;
     s.metadata = p.metadata();
     if (p.has("expires_at"))
         s.expires_at = p.time("expires_at");
@@ -118,10 +121,49 @@ json create_checkout_session(
     return json_of(w.stripe.create_session(std::move(s)));
 }
 
+// A decline is an error that carries the PaymentIntent.
+json create_payment_intent(world& w, const std::string& account, stripe_parameters& p)
+{
+    stripe::session s;
+    s.account = account;
+    s.amount = p.number("amount", 999'999'99);
+    s.currency = p.required("currency");
+    s.customer = p.required("customer");
+    s.card = p.required("payment_method");
+    s.title = s.description = p.text("description");
+    s.metadata = p.metadata();
+    if (p.required("confirm") != "true" || p.required("off_session") != "true")
+        throw stripe::api_error(400, "", "The sandbox only charges saved cards off session.", "off_session");
+    p.text("payment_method_types[0]");
+    p.text("capture_method");
+    const auto expand = p.text("expand[0]");
+    p.reject_unknown();
+    auto intent = payment_intent_json(w.stripe.charge_saved_card(std::move(s)), expand);
+    if (intent["last_payment_error"].is_null())
+        return intent;
+    json out;
+    out["error"] = intent["last_payment_error"];
+    out["error"]["payment_intent"] = intent;
+    return out;
+}
+
+json saved_card_json(world& w, const std::string& account, const std::string& id)
+{
+    const auto& customer = w.stripe.require_card(account, id).customer;
+    return {{"id", id}, {"object", "payment_method"}, {"type", "card"},
+        {"customer", customer.empty() ? json() : json(customer)}};
+}
+
 json handle_stripe_post(world& w, const std::string& account, const http::request& r, stripe_parameters p)
 {
     if (r.path.ends_with("/sessions"))
         return create_checkout_session(w, account, r, p);
+    if (r.path.ends_with("/payment_intents"))
+        return create_payment_intent(w, account, p);
+    if (r.path.ends_with("/detach")) {
+        w.stripe.detach_card(account, r.path_parameters.at("item"));
+        return saved_card_json(w, account, r.path_parameters.at("item"));
+    }
     if (r.path.ends_with("/expire")) {
         auto& s = require_session(w, account, r.path_parameters.at("item"), "cs_");
         if (!w.stripe.expire_session(s))
@@ -149,15 +191,25 @@ http::response post_idempotently(world& w, const std::string& account, const htt
             reused.type = "idempotency_error";
             throw reused;
         }
-        auto out = stripe_response(200, known->response);
+        auto out = stripe_response(known->status, known->response);
         out.headers.set("Idempotent-Replayed", "true");
         return out;
     }
-    const auto body =
-        format_stripe_json(handle_stripe_post(w, account, r, stripe_parameters(http::query::parse(r.body))));
+    const auto result = handle_stripe_post(w, account, r, stripe_parameters(http::query::parse(r.body)));
+    const int status = result.contains("error") ? 402 : 200;
+    const auto body = format_stripe_json(result);
     if (!key.empty())
-        w.stripe.cache_response(account, key, {asked, body, {}});
-    return stripe_response(200, body);
+        w.stripe.cache_response(account, key, {asked, body, {}, status});
+    return stripe_response(status, body);
+}
+
+bool has_id(const stripe::session& s, const std::string& id)
+{
+    return s.id == id || s.intent == id;
+}
+bool has_id(const stripe::reversal& r, const std::string& id)
+{
+    return r.id == id;
 }
 
 // The newest first. `print` returns null for an object that the call's other parameters leave out.
@@ -172,7 +224,7 @@ json stripe_list_page_json(
     p.reject_unknown();
     auto at = all.rbegin();
     if (!cursor.empty()) {
-        at = std::find_if(at, all.rend(), [&](const auto& one) { return one.id == cursor; });
+        at = std::find_if(at, all.rend(), [&](const auto& one) { return has_id(one, cursor); });
         if (at == all.rend())
             throw stripe::api_error(
                 400, "resource_missing", "No such object: '" + cursor + "'", "starting_after");
@@ -194,11 +246,16 @@ json handle_stripe_get(world& w, const std::string& account, const http::request
     stripe_parameters p(r.query);
     const auto item = r.path_parameters.find("item");
     const bool are_sessions = r.path.starts_with("/stripe/v1/checkout/");
+    const bool are_intents = r.path.starts_with("/stripe/v1/payment_intents");
     if (item != r.path_parameters.end()) {
         const auto expand = p.text("expand[0]") + p.text("expand[]");
         p.reject_unknown();
         if (are_sessions)
             return json_of(require_session(w, account, item->second, "cs_"), expand);
+        if (are_intents)
+            return payment_intent_json(require_session(w, account, item->second, "pi_"), expand);
+        if (r.path.starts_with("/stripe/v1/payment_methods/"))
+            return saved_card_json(w, account, item->second);
         const auto* const one = w.stripe.find_refund(item->second);
         if (one == nullptr || one->account != account)
             throw stripe::api_error(404, "resource_missing", "No such refund: '" + item->second + "'");
@@ -207,7 +264,14 @@ json handle_stripe_get(world& w, const std::string& account, const http::request
     if (are_sessions) {
         const auto status = p.text("status");
         return stripe_list_page_json(w.stripe.sessions(), account, p, [&](const stripe::session& s) {
-            return status.empty() || s.status == status ? json_of(s) : json();
+            return !s.is_off_session && (status.empty() || s.status == status) ? json_of(s) : json();
+        });
+    }
+    if (are_intents) {
+        const auto customer = p.text("customer");
+        return stripe_list_page_json(w.stripe.sessions(), account, p, [&](const stripe::session& s) {
+            return !s.intent.empty() && (customer.empty() || s.customer == customer) ? payment_intent_json(s)
+                                                                                     : json();
         });
     }
     const auto* const only =

@@ -31,6 +31,8 @@ json charge_json(const stripe::session& s, bool is_expanded)
     return out;
 }
 
+} // namespace
+
 json payment_intent_json(const stripe::session& s, std::string_view expand)
 {
     const auto* const status = s.paid_at               ? "succeeded"
@@ -38,18 +40,19 @@ json payment_intent_json(const stripe::session& s, std::string_view expand)
                                                        : "requires_payment_method";
     json out{{"id", s.intent}, {"object", "payment_intent"}, {"amount", s.amount}, {"currency", s.currency},
         {"description", text_or_null(s.description)}, {"status", status}, {"last_payment_error", nullptr},
-        {"latest_charge", nullptr}};
+        {"latest_charge", nullptr}, {"customer", text_or_null(s.customer)},
+        {"payment_method", text_or_null(s.card)},
+        {"metadata", s.is_off_session ? s.metadata : stripe::metadata()},
+        {"created", unix_seconds(s.created_at)}, {"livemode", stripe::is_live_key(s.account)}};
     if (!s.decline_code.empty())
         out["last_payment_error"] =
             json{{"type", "card_error"}, {"code", "card_declined"}, {"decline_code", s.decline_code}};
     if (s.paid_at)
-        out["latest_charge"] = expand.starts_with("payment_intent.latest_charge")
+        out["latest_charge"] = expand.find("latest_charge") != expand.npos
                                    ? charge_json(s, expand.ends_with(".balance_transaction"))
                                    : json(derived_id(s, "ch_"));
     return out;
 }
-
-} // namespace
 
 std::int64_t unix_seconds(base::time_point t)
 {

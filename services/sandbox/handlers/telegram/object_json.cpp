@@ -34,6 +34,12 @@ json payment_receipt_json(const telegram::receipt& r)
         {"telegram_payment_charge_id", r.charge}};
     if (!r.is_refund)
         out["provider_payment_charge_id"] = "";
+    if (!r.is_refund && r.of->is_subscription) {
+        out["subscription_expiration_date"] = unix_time(r.expires_at);
+        out["is_recurring"] = true;
+        if (!r.is_renewal)
+            out["is_first_recurring"] = true;
+    }
     return out;
 }
 
@@ -174,6 +180,9 @@ json telegram_json::update_json(const telegram::update& u, const telegram::bot& 
     else if (const auto* const c = std::get_if<telegram::pre_checkout_query>(&u.what))
         what = {{"id", c->id}, {"from", user_json(c->from)}, {"currency", "XTR"},
             {"total_amount", c->invoice->stars}, {"invoice_payload", c->invoice->payload}};
+    else if (const auto* const changed = std::get_if<telegram::subscription_update>(&u.what))
+        what = {{"user", user_json(changed->from)}, {"invoice_payload", changed->payload},
+            {"state", changed->state}};
     else if (const auto* const r = std::get_if<telegram::join_request>(&u.what))
         what = {{"chat", chat_json(r->chat)}, {"from", user_json(r->from)}, {"user_chat_id", r->from},
             {"date", unix_time(r->at)}, {"invite_link", invite_link_json(r->link, for_bot.id)}};

@@ -35,9 +35,13 @@ std::int64_t read_price(const arguments& a)
 
 std::shared_ptr<const telegram::invoice> read_invoice(world& w, bot& b, const arguments& a)
 {
-    if (a.text("currency") != "XTR" || !a.text("provider_token").empty() || a.has("subscription_period"))
-        throw bad_request("the sandbox supports only one-time payments in Stars");
+    if (a.text("currency") != "XTR" || !a.text("provider_token").empty())
+        throw bad_request("the sandbox supports only payments in Stars");
     telegram::invoice out;
+    out.is_subscription = a.has("subscription_period");
+    if (out.is_subscription &&
+        a.integer("subscription_period", 0, 0, max_transactions) != telegram::subscription_period.count())
+        throw bad_request("SUBSCRIPTION_PERIOD_INVALID");
     out.title = a.text("title");
     out.description = a.text("description");
     out.payload = a.text("payload");
@@ -52,6 +56,8 @@ json create_invoice_link(world& w, bot& b, const arguments& a)
 
 json send_invoice(world& w, bot& b, const arguments& a)
 {
+    if (a.has("subscription_period"))
+        throw bad_request("SUBSCRIPTION_EXPORT_MISSING");
     telegram::messenger::draft d;
     d.invoice = read_invoice(w, b, a);
     return send_draft(w, b, a, std::move(d));
@@ -66,6 +72,15 @@ json answer_checkout(world& w, bot& b, const arguments& a)
 json refund_star_payment(world& w, bot& b, const arguments& a)
 {
     w.messenger.refund_stars(
+        b, a.integer("user_id", 0, 0, max_user_id), a.text("telegram_payment_charge_id"));
+    return true;
+}
+
+json edit_star_subscription(world& w, bot& b, const arguments& a)
+{
+    if (!a.flag("is_canceled"))
+        throw bad_request("the sandbox cannot restore a subscription");
+    w.messenger.cancel_subscription(
         b, a.integer("user_id", 0, 0, max_user_id), a.text("telegram_payment_charge_id"));
     return true;
 }
@@ -97,6 +112,7 @@ const bot_methods& star_methods()
         {"sendinvoice", send_invoice},
         {"answerprecheckoutquery", answer_checkout},
         {"refundstarpayment", refund_star_payment},
+        {"edituserstarsubscription", edit_star_subscription},
         {"getstartransactions", get_star_transactions},
         {"getmystarbalance", get_star_balance},
     };

@@ -25,8 +25,9 @@ json confirmation_json(const yookassa::payment_params& params)
 
 json bank_card_json(const yookassa::payment& p)
 {
-    return json{{"type", "bank_card"}, {"id", p.id}, {"saved", false}, {"status", "inactive"},
-        {"title", "Bank card *4444"},
+    const bool is_saved = p.params.saves_method || !p.params.saved_method.empty();
+    return json{{"type", "bank_card"}, {"id", p.params.saved_method.empty() ? p.id : p.params.saved_method},
+        {"saved", is_saved}, {"status", is_saved ? "active" : "inactive"}, {"title", "Bank card *4444"},
         {"card", {{"first6", "555555"}, {"last4", "4444"}, {"expiry_year", "2030"}, {"expiry_month", "12"},
                      {"card_type", "MasterCard"}, {"issuer_country", "US"}}}};
 }

@@ -134,6 +134,20 @@ std::map<std::string, std::string> read_metadata(const json& in)
     return out;
 }
 
+void read_confirmation(const json& body, yookassa::payment_params& out)
+{
+    const auto& confirmation = json_field_or_null(body, "confirmation");
+    if (!confirmation.is_object())
+        throw invalid_parameter("confirmation", "How the buyer confirms the payment is expected");
+    out.confirmation = read_short_text(confirmation, "type", 64, "confirmation.");
+    if (std::ranges::find(confirmations, out.confirmation) == confirmations.end())
+        throw invalid_parameter("confirmation.type", "Unknown type of confirmation");
+    out.return_url = read_short_text(confirmation, "return_url", 2048, "confirmation.");
+    const bool returns = out.confirmation == "redirect" || out.confirmation == "mobile_application";
+    if (returns && !out.return_url.starts_with("http"))
+        throw invalid_parameter("confirmation.return_url", "An address is expected");
+}
+
 } // namespace
 
 json parse_json_body(const std::string& body)
@@ -214,16 +228,10 @@ yookassa::payment_params read_payment(const json& body, const yookassa::shop& s)
     out.metadata = read_metadata(body);
     read_short_text(body, "merchant_customer_id", 200);
 
-    const auto& confirmation = json_field_or_null(body, "confirmation");
-    if (!confirmation.is_object())
-        throw invalid_parameter("confirmation", "How the buyer confirms the payment is expected");
-    out.confirmation = read_short_text(confirmation, "type", 64, "confirmation.");
-    if (std::ranges::find(confirmations, out.confirmation) == confirmations.end())
-        throw invalid_parameter("confirmation.type", "Unknown type of confirmation");
-    out.return_url = read_short_text(confirmation, "return_url", 2048, "confirmation.");
-    const bool returns = out.confirmation == "redirect" || out.confirmation == "mobile_application";
-    if (returns && !out.return_url.starts_with("http"))
-        throw invalid_parameter("confirmation.return_url", "An address is expected");
+    out.saves_method = json_field_or_null(body, "save_payment_method") == true;
+    out.saved_method = read_short_text(body, "payment_method_id", 36);
+    if (out.saved_method.empty())
+        read_confirmation(body, out);
 
     out.items = check_receipt(body, s, out.amount);
     if (!out.items.empty()) {
