@@ -32,6 +32,7 @@ SLOWEST_GROUPS = (
     "e2e/posts",
     "e2e/shows",
     "e2e/rewards",
+    "e2e/renewals",
     "e2e/site",
     "e2e/every_page",
     "e2e/course",

@@ -8,7 +8,13 @@ import zlib
 
 from visitor import Refused
 
-SHOP = {"shop_id": "100500", "secret": "live_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
+SHOP = {
+    "shop_id": "100500",
+    "secret": "live_sandbox-shop-key",
+    "tax_system": "2",
+    "vat_code": "1",
+    "offers_renewal": "on",
+}
 APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
 STRIPE = {"secret": "sk_live_sandbox", "receipts": "nobody"}
 TERMS = {

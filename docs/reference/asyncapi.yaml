@@ -176,6 +176,24 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/stars_refund_wanted.v1.schema.json'}
+  stars_cancellation_wanted.v1:
+    description: >-
+      Asks the bot that received the first payment of a subscription to stop its renewal at Telegram.
+    x-published-by: [billing]
+    x-read-by:
+      - {service: telegram-bot, queue: telegram-bot.stars}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_stars_cancellation_wanted
+      message:
+        name: stars_cancellation_wanted
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../../proto-schemas/events/stars_cancellation_wanted.v1.schema.json'}
   name_entered.v1:
     description: >-
       A user whose account has no name entered one in a form. web-gateway saves it to the account.

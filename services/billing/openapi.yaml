@@ -34,6 +34,9 @@ paths:
                   minimum: 1
                   maximum: 10
                   description: Can exceed 1 only for items sold by the unit, within their limits (otherwise 409 too_many_pieces).
+                renews:
+                  type: boolean
+                  description: Starts a subscription at the regular price. Send it only after the user has agreed to that. Where renewal is not offered, the response is 409 cannot_renew.
                 from: {type: string, description: 'A short tracking tag, stored on the order as came_by.'}
                 opens:
                   type: string
@@ -54,6 +57,7 @@ paths:
                   order_id: {type: string, format: uuid}
                   number: {type: integer, format: int64}
                   title: {type: string}
+                  can_renew: {type: boolean, description: Whether this purchase can be ordered with `renews`.}
                   how_it_opens: {type: string, description: A sentence to show before the buyer pays; empty without videos.}
                   path: {type: string, description: The path of the order page.}
                   held_until: {type: string, format: date-time, nullable: true, description: When the seat reservation expires. Null if capacity is unlimited.}
@@ -76,9 +80,26 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [price_changed, opening_changed, bought_already, not_on_sale, sold_out, held_too_long]}
+                  error: {type: string, enum: [price_changed, opening_changed, bought_already, not_on_sale, sold_out, held_too_long, cannot_renew]}
                   message: {type: string}
               example: {error: bought_already, message: 'The product cannot be purchased with these options, or the user already owns it.'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/subscriptions/{subscription_id}:
+    delete:
+      tags: [sales]
+      operationId: cancelSubscription
+      x-scope: me
+      summary: Cancel a subscription of the current user
+      description: Access lasts until the paid period ends.
+      parameters:
+        - {name: subscription_id, in: path, required: true, description: The ID of any of its orders., schema: {type: string, format: uuid}}
+      responses:
+        '204': {description: 'The subscription is cancelled, or was before.'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NothingSold'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/sellers:

@@ -20,6 +20,7 @@ const notPages = [
   /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts/test_analytics.py
   /^\/go\//, // leads to a lesson's page; tests/e2e/test_lesson_links.py
   /^\/free\//, // needs a selected lesson; tests/e2e/test_course.py
+  /^\/purchases\/\{order\}\/subscription$/, // needs a subscription; tests/e2e/test_renewals.py
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/test_shop.py
   /^\/(posters|covers|school)\//, // images and a stylesheet
   /\/(signatures|stickers)\/|\.(pdf|jpg)$/, // files; tests/e2e/rewards

@@ -48,8 +48,8 @@ def open_school(world):
     return school
 
 
-def buy_product(school, person, product, roubles):
-    person.send(f"/shop/{product}", f"/shop/{product}/order", way=f"yookassa RUB {roubles}00")
+def buy_product(school, person, product, roubles, **fields):
+    person.send(f"/shop/{product}", f"/shop/{product}/order", way=f"yookassa RUB {roubles}00", **fields)
     box_office.pay(school, school.world.sql("select order_id::text from billing.orders order by ordinal desc")[0][0])
 
 
@@ -58,7 +58,8 @@ def school():
     with World("student_pages") as world:
         school = open_school(world)
         owner = school.sign_in("student")
-        buy_product(school, owner, PrivateChannel(school, "Закрытый клуб начинающих питонистов").product, 300)
+        club = PrivateChannel(school, "Закрытый клуб начинающих питонистов")
+        buy_product(school, owner, club.product, 300, renews="on")
         webinar = add_live_show(school, title="Вебинар: объектно-ориентированное программирование", places=1)
         box_office.buy(school, owner, webinar)
         go_live(school, webinar)

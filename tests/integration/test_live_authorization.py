@@ -125,7 +125,7 @@ def inject_outages(world, seconds):
     """Each of these in turn, within `seconds`."""
 
     def allow_connections(allowed):
-        with world._server("postgres") as server:
+        with world.connect_to_server("postgres") as server:
             server.cursor().execute(f'alter database "{world.database}" allow_connections {allowed}')
             server.cursor().execute(
                 "select pg_terminate_backend(pid) from pg_stat_activity where datname = %s and not %s",
@@ -145,7 +145,7 @@ def inject_outages(world, seconds):
     wait(seconds / 10)
     allow_connections(True)
     wait(seconds / 10)
-    with world._server(world.database) as server:
+    with world.connect_to_server(world.database) as server:
         server.cursor().execute("begin; lock stage.viewings; select pg_sleep(%s); commit", (seconds / 15,))
 
 

@@ -13,6 +13,7 @@ UNLINKED_BUTTONS = (
     "buy_{product}_100",
     "cast_show_{broadcast}",
     "link",
+    "renewal",
     "reply_{question}",
     "site",
     "staff_again_0",

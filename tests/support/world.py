@@ -214,7 +214,7 @@ class World:
                 self.ctl("migrate")  # declares the queues
             self._spares.begin(self.prefix)
         else:  # The template and the spare queues have all modules.
-            with self._server("postgres") as db:
+            with self.connect_to_server("postgres") as db:
                 db.cursor().execute(f'CREATE DATABASE "{self.database}"')
             self.ctl("migrate")
         self.keep_queues(self.resolve_placeholder("broker", "admin"))
@@ -223,7 +223,7 @@ class World:
 
     def _create_database(self, template):
         """Copies the template and returns True. The first system of a build migrates and saves the template instead."""
-        with self._server("postgres") as db, db.cursor() as server:
+        with self.connect_to_server("postgres") as db, db.cursor() as server:
             # The lock ends with the connection. Systems that start together wait for one template, and no template is
             # dropped just before it is copied.
             server.execute("set lock_timeout = '10 min'; select pg_advisory_lock(hashtext('it_migrated'))")
@@ -281,12 +281,11 @@ class World:
         failed = self.failed or kind is not None
         for name in list(self.processes):
             self.stop(name, signal.SIGKILL if failed else signal.SIGTERM)
-        if self._connection:
-            self._connection.close()
+        self.disconnect()
         self.stop_queue_keeper()
         if failed or not self._spares.return_to_pool(self.prefix):
             remove_queues(self.prefix)
-        with self._server("postgres") as db:
+        with self.connect_to_server("postgres") as db:
             db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')
         if not failed:
             shutil.rmtree(self.log_dir, ignore_errors=True)
@@ -296,7 +295,7 @@ class World:
     def close(self):
         self.__exit__(None, None, None)
 
-    def _server(self, database):
+    def connect_to_server(self, database):
         parts = urllib.parse.urlsplit(self.owner_url)
         connection = psycopg2.connect(urllib.parse.urlunsplit(parts._replace(path="/" + database)))
         connection.autocommit = True
@@ -468,6 +467,11 @@ class World:
                 self._connection.close()
             self._connection = None
             raise
+
+    def disconnect(self):
+        """The next sql() connects again."""
+        if self._connection:
+            self._connection.close()
 
     def database_connections(self):
         """How many connections the daemons hold."""

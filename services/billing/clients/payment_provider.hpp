@@ -80,6 +80,9 @@ struct payment_request
         false; // the order's seats are free again: fetch_payment() closes an open payment, if it can
     bool is_prepayment =
         false; // for the receipt; in a refund request: no final receipt has settled this payment
+    bool saves_method = false;           // the buyer has agreed to automatic renewal
+    std::string saved_method{};          // the token to charge without the buyer; empty: the buyer pays
+    base::time_point chargeable_since{}; // no earlier call can have made this charge before then
 
     // "<order>/<payment>", which the provider stores with the payment. We compare it before we credit
     // anything.
@@ -111,6 +114,10 @@ struct payment_response
     bool is_test = false;                           // the provider marks this payment as a test
     bool is_mode_outdated = false; // the rejection suggests that the stored account_mode is wrong
     receipt_status receipt = receipt_status::fine;
+    std::string saved_method{};       // of a succeeded payment: the token for charging the payer again
+    bool is_renewal_rejected = false; // the provider does not let this account save payment methods
+    bool is_charge_rejected =
+        false; // of an unknown outcome: a saved method was not charged, by no fault of the buyer
 };
 
 struct refund_request
@@ -219,6 +226,26 @@ public:
     virtual async::task<payment_response> fetch_payment(
         const provider_account& a, const payment_request& p) = 0;
     virtual async::task<refund_response> refund(const provider_account& a, const refund_request& r) = 0;
+
+    // Looks for an earlier charge of `p.saved_method` with this reference. If there is none, the response is known and
+    // has no transition.
+    virtual async::task<payment_response> find_charge(const provider_account&, const payment_request&)
+    {
+        const payment_response none;
+        co_return none;
+    }
+    // Charges `p.saved_method`. The detail "permission_revoked" means that it can never be charged again.
+    virtual async::task<payment_response> charge_saved_method(const provider_account&, const payment_request&)
+    {
+        payment_response unsupported;
+        unsupported.transition = payment_trigger::refused;
+        co_return unsupported;
+    }
+    // Makes the token useless at the provider. False: call again later. Idempotent.
+    virtual async::task<bool> release_saved_method(const provider_account&, std::string /*token*/)
+    {
+        co_return true; // the provider has no such call, so we only forget the token
+    }
 
     // The completed refunds and the disputes of one paid payment, started by anyone. Of `p`, only
     // payment_id and object_id are set. Throws base::dependency_down.

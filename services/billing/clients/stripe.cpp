@@ -179,8 +179,71 @@ async::task<payment_response> stripe::create_payment(const provider_account& a, 
     co_return out;
 }
 
+async::task<payment_response> stripe::fetch_intent(const provider_account& a, std::string id)
+{
+    auto path =
+        "/payment_intents/" + base::percent_encode(id) + "?expand%5B0%5D=latest_charge.balance_transaction";
+    const auto got = co_await get(a, std::move(path));
+    co_return got.is_ok() ? stripe_objects::parse_renewal_intent(got.body)
+                          : unknown_outcome_response<payment_response>(got);
+}
+
+async::task<payment_response> stripe::find_charge(const provider_account& a, const payment_request& p)
+{
+    auto path =
+        "/payment_intents" + created_since_param(p.chargeable_since - stripe_tolerance) +
+        "&customer=" + base::percent_encode(stripe_objects::parse_saved_card(p.saved_method).customer);
+    const auto got = co_await get_all_pages(a, std::move(path));
+    const payment_response none;
+    if (!got.is_ok()) // the seller may have deleted the customer
+        co_return got.problem == "resource_missing" ? none : unknown_outcome_response<payment_response>(got);
+    for (const auto& one : got.body)
+        if (fields::json_text(fields::json_member(one, "metadata"), "reference") == p.reference())
+            co_return co_await fetch_intent(a, fields::json_text(one, "id"));
+    co_return none;
+}
+
+// Only the buyer's side can decline a charge. Any other rejection is the seller's to fix, and is repeated for a while.
+async::task<payment_response> stripe::charge_saved_method(const provider_account& a, const payment_request& p)
+{
+    auto body = stripe_objects::renewal_intent_body(p);
+    const auto got = co_await post(a, "/payment_intents", std::move(body), p.request_key);
+    if (got.is_ok())
+        co_return stripe_objects::parse_renewal_intent(got.body);
+    const auto& declined = fields::json_member(fields::json_member(got.body, "error"), "payment_intent");
+    if (got.status == 402 && declined.is_object())
+        co_return stripe_objects::parse_renewal_intent(declined);
+    auto out = unknown_outcome_response<payment_response>(got);
+    if (!is_final_rejection(got) || got.is_auth_error())
+        co_return out;
+    out.is_charge_rejected = true;
+    // The error for a detached card has no code, so we ask for the card itself.
+    const auto card = stripe_objects::parse_saved_card(p.saved_method);
+    auto path = "/payment_methods/" + base::percent_encode(card.payment_method);
+    const auto method = co_await get(a, std::move(path));
+    if (method.status == 404 ||
+        (method.is_ok() && fields::json_text(method.body, "customer") != card.customer))
+    {
+        out.is_known = true;
+        out.transition = payment_trigger::refused;
+        out.detail = "permission_revoked";
+    }
+    co_return out;
+}
+
+// Stripe rejects the call if the card is detached already.
+async::task<bool> stripe::release_saved_method(const provider_account& a, std::string token)
+{
+    auto path = "/payment_methods/" +
+                base::percent_encode(stripe_objects::parse_saved_card(token).payment_method) + "/detach";
+    const auto got = co_await post(a, std::move(path), std::string(), base::new_uuid());
+    co_return got.is_ok() || (is_final_rejection(got) && !got.is_auth_error());
+}
+
 async::task<payment_response> stripe::fetch_payment(const provider_account& a, const payment_request& p)
 {
+    if (p.object_id.starts_with("pi_"))
+        co_return co_await fetch_intent(a, p.object_id);
     auto path = "/checkout/sessions/" + base::percent_encode(p.object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
     const auto got = co_await get(a, std::move(path));
@@ -301,12 +364,12 @@ std::optional<webhook_event> stripe::parse_webhook(const provider_account& a, co
     return out;
 }
 
-// Sessions, then refunds, then disputes: `from` is the list's index, a blank, and the cursor.
+// Sessions, renewals, refunds, then disputes: `from` is the list's index, a blank, and the cursor.
 async::task<transaction_page> stripe::list_transactions(
     const provider_account& a, base::time_point since, const std::string& from)
 {
     const std::array lists{"/checkout/sessions" + created_since_param(since) + "&status=complete",
-        "/refunds" + created_since_param(since),
+        "/payment_intents" + created_since_param(since), "/refunds" + created_since_param(since),
         "/disputes" + created_since_param(since - max_dispute_duration)};
     const auto index = from.empty() ? 0 : std::stoul(from);
     auto path = lists.at(index) + starting_after_param(from.substr(from.find(' ') + 1));

@@ -1,7 +1,8 @@
 // Stripe Checkout: cards and wallets outside Russia, on Stripe's own page.
 //
 // A payment's id is that of its Checkout Session ("cs_…") until it is paid, and then that of its PaymentIntent
-// ("pi_…"): refunds, disputes and Stripe's dashboard know only the latter.
+// ("pi_…"): refunds, disputes and Stripe's dashboard know only the latter. A renewal is a PaymentIntent without a
+// session, and the token of a saved card is "<customer>/<payment method>".
 //
 // Calls are idempotent by Idempotency-Key for 24 hours. Stripe also repeats a stored 500 for that long, so after a
 // second 500, and after the key has expired, we search Stripe's list. Stripe signs its webhooks with the webhook's own
@@ -34,6 +35,10 @@ public:
         const provider_account& a, const payment_request& p) override;
     async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
     async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
+    async::task<payment_response> find_charge(const provider_account& a, const payment_request& p) override;
+    async::task<payment_response> charge_saved_method(
+        const provider_account& a, const payment_request& p) override;
+    async::task<bool> release_saved_method(const provider_account& a, std::string token) override;
     async::task<transaction_page> list_reversals(
         const provider_account& a, const payment_request& p) override;
     std::optional<webhook_event> parse_webhook(
@@ -42,6 +47,7 @@ public:
         const provider_account& a, base::time_point since, const std::string& from) override;
 
 private:
+    async::task<payment_response> fetch_intent(const provider_account& a, std::string id);
     async::task<provider_reply> get(const provider_account& a, std::string path);
     async::task<provider_reply> post(
         const provider_account& a, std::string path, std::string body, base::uuid key);

@@ -48,6 +48,20 @@ std::string payment_intent_id(const nlohmann::json& object)
     return intent.is_object() ? fields::json_text(intent, "id") : fields::json_text(object, "payment_intent");
 }
 
+// A fee in the currency of the seller's payouts can't be booked with an order in another currency.
+std::optional<money> parse_fee(const nlohmann::json& intent, const std::optional<money>& amount)
+{
+    const auto fee = parse_cents(
+        fields::json_member(fields::json_member(intent, "latest_charge"), "balance_transaction"), "fee");
+    return fee && amount && fee->currency == amount->currency && fee->parts > 0 ? fee : std::nullopt;
+}
+
+std::string payment_description(const payment_request& p)
+{
+    return fields::truncate_utf8(
+        "№ " + std::to_string(p.order_number) + " · " + p.title, max_item_name_length);
+}
+
 // Statuses that begin with "warning_" are the bank's inquiries, which may become disputes.
 dispute_state parse_dispute_status(const std::string& status)
 {
@@ -70,9 +84,7 @@ std::string checkout_session_body(const payment_request& p)
     form_fields out{{"mode", "payment"}, {"success_url", p.return_url},
         {"cancel_url", p.return_url + "?cancelled=1"}, {"client_reference_id", p.reference()},
         {"expires_at", format_unix_time(p.first_asked_at + checkout_session_ttl)},
-        {"metadata[order]", number},
-        {"payment_intent_data[description]",
-            fields::truncate_utf8("№ " + number + " · " + p.title, max_item_name_length)},
+        {"metadata[order]", number}, {"payment_intent_data[description]", payment_description(p)},
         // With Stripe's default, the fee may still be unknown when the payment has succeeded.
         {"payment_intent_data[capture_method]", "automatic"}};
     int nth = 0;
@@ -84,10 +96,58 @@ std::string checkout_session_body(const payment_request& p)
         out.emplace_back(
             item + "[price_data][product_data][name]", fields::truncate_utf8(p.title, max_item_name_length));
     }
+    if (p.saves_method) // cards include Apple Pay and Google Pay; bank debits would need mandates of their own
+        out.insert(out.end(), {{"customer_creation", "always"}, {"payment_method_types[0]", "card"},
+                                  {"payment_intent_data[setup_future_usage]", "off_session"}});
     // Stripe may reject a non-ASCII email address. Without an address its page asks the buyer.
     if (!p.email.empty() && std::ranges::all_of(p.email, [](unsigned char c) { return c < 0x80; }))
         out.emplace_back("customer_email", p.email);
     return url_encode_form(out);
+}
+
+saved_card parse_saved_card(const std::string& token)
+{
+    const auto slash = token.find('/');
+    return {token.substr(0, slash), token.substr(slash + 1)};
+}
+
+std::string renewal_intent_body(const payment_request& p)
+{
+    const auto card = parse_saved_card(p.saved_method);
+    return url_encode_form({{"amount", std::to_string(p.amount.parts)},
+        {"currency", base::to_lower(to_string(p.amount.currency))}, {"customer", card.customer},
+        {"payment_method", card.payment_method}, {"payment_method_types[0]", "card"}, {"off_session", "true"},
+        {"confirm", "true"}, {"capture_method", "automatic"}, {"description", payment_description(p)},
+        {"metadata[order]", std::to_string(p.order_number)}, {"metadata[reference]", p.reference()},
+        {"expand[0]", "latest_charge.balance_transaction"}});
+}
+
+payment_response parse_renewal_intent(const nlohmann::json& intent)
+{
+    payment_response out;
+    const auto status = fields::json_text(intent, "status");
+    out.object_id = fields::json_text(intent, "id");
+    out.is_test = fields::json_member(intent, "livemode") == false;
+    out.amount = parse_cents(intent, "amount");
+    out.reference = fields::json_text(fields::json_member(intent, "metadata"), "reference");
+    if (status == "succeeded") {
+        out.transition = payment_trigger::succeeded;
+        out.fee = parse_fee(intent, out.amount);
+    }
+    else if (status == "processing")
+        out.transition = payment_trigger::accepted;
+    else if (status == "requires_payment_method" || status == "requires_action" || status == "canceled") {
+        out.transition = payment_trigger::cancelled;
+        const auto& error = fields::json_member(intent, "last_payment_error");
+        for (const auto* name : {"code", "decline_code"})
+            if (auto word = fields::json_text(error, name); !word.empty())
+                out.detail = std::move(word);
+        if (fields::json_text(error, "advice_code") == "do_not_try_again")
+            out.detail = "do_not_try_again";
+    }
+    else
+        out.is_known = false;
+    return out;
 }
 
 std::string stripe_refund_body(const refund_request& r)
@@ -111,11 +171,11 @@ payment_response parse_checkout_session(const nlohmann::json& session)
         out.transition = payment_trigger::succeeded;
         out.object_id = payment_intent_id(session);
         out.is_known = !out.object_id.empty();
-        // A fee in the currency of the seller's payouts can't be booked with an order in another currency.
-        const auto fee = parse_cents(
-            fields::json_member(fields::json_member(intent, "latest_charge"), "balance_transaction"), "fee");
-        if (fee && out.amount && fee->currency == out.amount->currency && fee->parts > 0)
-            out.fee = fee;
+        out.fee = parse_fee(intent, out.amount);
+        const auto customer = fields::json_text(intent, "customer");
+        const auto method = fields::json_text(intent, "payment_method");
+        if (!customer.empty() && !method.empty())
+            out.saved_method = customer + "/" + method;
     }
     else if (status == "expired") {
         out.transition = payment_trigger::cancelled;
@@ -155,8 +215,13 @@ void add_to_transaction_page(transaction_page& page, const nlohmann::json& objec
     const auto kind = fields::json_text(object, "object");
     const auto id = fields::json_text(object, "id");
     const auto status = fields::json_text(object, "status");
+    // Only a renewal has our reference on its PaymentIntent; any other payment is listed with its session.
+    const auto reference = fields::json_text(fields::json_member(object, "metadata"), "reference");
+    if (kind == "payment_intent" && status == "succeeded" && !reference.empty())
+        page.payments.push_back({id, reference, payment_state::succeeded, parse_cents(object, "amount"),
+            parse_created_at(object)});
     const auto intent = payment_intent_id(object);
-    if (intent.empty()) // the seller's other business, such as a subscription
+    if (intent.empty()) // the seller's other business, such as an invoice
         return;
     if (kind == "checkout.session" && fields::json_text(object, "payment_status") == "paid")
         page.payments.push_back({intent, fields::json_text(object, "client_reference_id"),

@@ -24,4 +24,13 @@ refund_response parse_stripe_refund(const nlohmann::json& refund);
 // Adds a paid session, a completed refund or a dispute to the page. Ignores any other object.
 void add_to_transaction_page(transaction_page& page, const nlohmann::json& object);
 
+struct saved_card
+{
+    std::string customer, payment_method; // "cus_…", "pm_…"
+};
+saved_card parse_saved_card(const std::string& token);
+// The PaymentIntent that charges `p.saved_method` while the buyer is away, and what Stripe says about it.
+std::string renewal_intent_body(const payment_request& p);
+payment_response parse_renewal_intent(const nlohmann::json& intent);
+
 } // namespace coursegate::billing::stripe_objects

@@ -25,6 +25,7 @@ payment_response succeeded_response(const star_charge& c)
     out.object_id = c.charge_id;
     out.amount = money{c.stars, currency::stars};
     out.reference = c.reference;
+    out.saved_method = c.charge_id; // it counts only if the invoice was for a subscription
     return out;
 }
 
@@ -120,6 +121,12 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
         out.detail = charge ? charge->refusal : "by_hand";
     }
     co_return out;
+}
+
+async::task<bool> stars::release_saved_method(const provider_account&, std::string token)
+{
+    const auto body = [&](db::transaction& tx) { return request_star_cancellation(tx, token); };
+    co_return co_await db_.transact(body);
 }
 
 async::task<transaction_page> stars::list_reversals(const provider_account&, const payment_request& p)

@@ -24,6 +24,7 @@ public:
         const provider_account& a, const payment_request& p) override;
     async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
     async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
+    async::task<bool> release_saved_method(const provider_account& a, std::string token) override;
     async::task<transaction_page> list_reversals(
         const provider_account& a, const payment_request& p) override;
     std::optional<webhook_event> parse_webhook(

@@ -82,6 +82,9 @@ payment_response parse_payment(const provider_account& a, const nlohmann::json& 
     out.detail = cancellation_reason(p);
     out.is_test = fields::json_member(p, "test") == true;
     out.receipt = receipt_status_of(a, p);
+    if (const auto& method = fields::json_member(p, "payment_method");
+        fields::json_member(method, "saved") == true)
+        out.saved_method = fields::json_text(method, "id");
     if (out.amount && out.transition == payment_trigger::succeeded) {
         const auto income = amount_after_fee(p, *out.amount);
         if (income.currency == out.amount->currency && income.parts < out.amount->parts)
@@ -145,9 +148,14 @@ std::string create_payment_body(const provider_account& a, const payment_request
 {
     const auto number = std::to_string(p.order_number);
     nlohmann::json out{{"amount", amount_json(p.amount)}, {"capture", true},
-        {"confirmation", {{"type", "redirect"}, {"return_url", p.return_url}}},
         {"description", fields::truncate_utf8("№ " + number + " · " + p.title, max_title_length)},
         {"metadata", {{"order", number}, {"reference", p.reference()}}}};
+    if (p.saved_method.empty())
+        out["confirmation"] = {{"type", "redirect"}, {"return_url", p.return_url}};
+    else
+        out["payment_method_id"] = p.saved_method;
+    if (p.saves_method)
+        out["save_payment_method"] = true;
     if (a.mode.issues_receipts)
         out["receipt"] = fiscal_receipt_json(a, p, p.amount, p.quantity);
     return fields::serialize_json(out);
@@ -323,6 +331,37 @@ async::task<payment_response> yookassa::create_payment(const provider_account& a
         out.is_mode_outdated = fields::json_text(got.body, "parameter") == "receipt";
         out.transition = payment_trigger::refused;
     }
+    if (p.saves_method && got.status == 403)
+    { // a live shop needs its manager's approval for recurring payments
+        out.is_renewal_rejected = true;
+        out.detail = "renewal_unavailable";
+        out.trouble.clear();
+    }
+    co_return out;
+}
+
+async::task<payment_response> yookassa::find_charge(const provider_account& a, const payment_request& p)
+{
+    return search_payments(a, p, p.chargeable_since);
+}
+
+// Only the buyer's side can decline a charge. Any other rejection is the seller's to fix, and is repeated for a while.
+async::task<payment_response> yookassa::charge_saved_method(
+    const provider_account& a, const payment_request& p)
+{
+    auto body = create_payment_body(a, p);
+    const auto got = co_await post(a, "/payments", std::move(body), p.request_key);
+    if (got.is_ok())
+        co_return parse_payment(a, got.body);
+    const auto parameter = fields::json_text(got.body, "parameter");
+    auto out = unknown_outcome_response<payment_response>(got);
+    out.is_mode_outdated = got.is_rejected() && parameter == "receipt";
+    out.is_charge_rejected = got.is_rejected() && !got.is_auth_error();
+    if (out.is_charge_rejected && parameter == "payment_method_id") {
+        out.is_known = true;
+        out.transition = payment_trigger::refused;
+        out.detail = "permission_revoked";
+    }
     co_return out;
 }
 
@@ -333,13 +372,13 @@ async::task<payment_response> yookassa::fetch_payment(const provider_account& a,
     co_return got.is_ok() ? parse_payment(a, got.body) : unknown_outcome_response<payment_response>(got);
 }
 
-async::task<payment_response> yookassa::find_in_yookassa_list(
-    const provider_account& a, const payment_request& p)
+async::task<payment_response> yookassa::search_payments(
+    const provider_account& a, const payment_request& p, base::time_point since)
 {
     const auto reference = p.reference();
     std::string cursor;
     do {
-        auto path = list_page_path("/payments", p.first_asked_at - max_clock_skew, cursor);
+        auto path = list_page_path("/payments", since - max_clock_skew, cursor);
         const auto got = co_await get(a, std::move(path));
         if (!got.is_ok())
             co_return unknown_outcome_response<payment_response>(got);
@@ -348,9 +387,18 @@ async::task<payment_response> yookassa::find_in_yookassa_list(
                 co_return parse_payment(a, one);
         cursor = fields::json_text(got.body, "next_cursor");
     } while (!cursor.empty());
-    payment_response out;
-    out.transition = payment_trigger::refused;
-    out.detail = "not_found";
+    const payment_response none;
+    co_return none;
+}
+
+async::task<payment_response> yookassa::find_in_yookassa_list(
+    const provider_account& a, const payment_request& p)
+{
+    auto out = co_await search_payments(a, p, p.first_asked_at);
+    if (out.is_known && !out.transition) {
+        out.transition = payment_trigger::refused;
+        out.detail = "not_found";
+    }
     co_return out;
 }
 

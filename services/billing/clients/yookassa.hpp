@@ -3,6 +3,8 @@
 // Calls are idempotent by Idempotence-Key for 24 hours. Status 500 means that the outcome is unknown: we then retry
 // with the same body and key. After the key has expired we search YooKassa's list for the payment. Its webhooks are
 // not signed, so they are only hints.
+//
+// A saved method cannot be revoked through the API: a shop ends a subscription by forgetting the method's ID.
 #pragma once
 
 #include "clients/payment_provider.hpp"
@@ -31,6 +33,9 @@ public:
         const provider_account& a, const payment_request& p) override;
     async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
     async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
+    async::task<payment_response> find_charge(const provider_account& a, const payment_request& p) override;
+    async::task<payment_response> charge_saved_method(
+        const provider_account& a, const payment_request& p) override;
     async::task<transaction_page> list_reversals(
         const provider_account& a, const payment_request& p) override;
     async::task<receipt_response> issue_final_receipt(
@@ -47,6 +52,9 @@ private:
     async::task<provider_reply> post(
         const provider_account& a, std::string path, std::string body, base::uuid key);
     async::task<provider_reply> send(const provider_account& a, http::client_request request);
+    // A known response without a transition: the list has no such payment from `since` on.
+    async::task<payment_response> search_payments(
+        const provider_account& a, const payment_request& p, base::time_point since);
     async::task<payment_response> find_in_yookassa_list(const provider_account& a, const payment_request& p);
     async::task<refund_response> find_in_yookassa_list(const provider_account& a, const refund_request& r);
     async::task<refund_response> handle_refund_rejection(

@@ -32,6 +32,7 @@ enum class order_error
     too_many_orders,
     sold_out,      // fewer seats are free than the buyer wants
     held_too_long, // the buyer has held seats repeatedly without paying
+    cannot_renew,  // not with this product, price or payment method
 };
 
 // A promo code, as it applies to one buyer.

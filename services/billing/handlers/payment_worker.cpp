@@ -1,7 +1,10 @@
 #include "handlers/payment_worker.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/renewal_decision.hpp"
+#include "storage/renewals.hpp"
 
+#include "coursegate/db/transact_each.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -33,6 +36,8 @@ payment_worker::payment_worker(
     loops_.add("receipts", [this] { return process_due_receipts(); });
     auto& reversals = loops_.add("reversals", [this] { return process_due_reversals(); });
     db_.on_commit(std::string(reversals_topic), reversals.waker());
+    auto& renewals = loops_.add("subscriptions", [this] { return process_due_subscriptions(); });
+    db_.on_commit(std::string(subscriptions_topic), renewals.waker());
 }
 
 payment_worker::~payment_worker() = default;
@@ -90,10 +95,12 @@ async::task<void> payment_worker::poll_payment(payment_ptr p)
         co_return;
     }
     payment_response response;
-    if (p->request.object_id.empty())
-        response = co_await by->create_payment(p->account, p->request);
-    else
+    if (!p->request.object_id.empty())
         response = co_await by->fetch_payment(p->account, p->request);
+    else if (!p->request.saved_method.empty())
+        response = co_await charge_once(*by, p);
+    else
+        response = co_await by->create_payment(p->account, p->request);
     if (!response.is_known)
         log::warning("payment status is unknown, will retry",
             {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)},
@@ -121,6 +128,62 @@ async::task<bool> payment_worker::poll_payment_now(const base::uuid& payment_id)
     if (calls_.spawn("billing.payment", [this, p, done] { return poll_payment_and_signal(p, done); }))
         co_await done->wait_for(checkout_wait_timeout);
     co_return true;
+}
+
+// ---- Subscriptions ----
+
+// Renewals get half of the calls at most, so that buyers need not wait behind them.
+async::task<std::chrono::microseconds> payment_worker::process_due_subscriptions()
+{
+    if (calls_.running() >= max_concurrent_calls / 2)
+        co_return busy_poll;
+    const auto capacity = static_cast<int>(max_concurrent_calls / 2 - calls_.running());
+    std::vector<due_release> releases;
+    auto body = [&](db::transaction& tx) {
+        releases = claim_due_releases(tx, keys_, capacity);
+        return claim_due_subscriptions(tx, capacity);
+    };
+    const auto due = co_await db_.transact(body);
+    for (auto& r : releases) {
+        const auto one = std::make_shared<const due_release>(std::move(r));
+        calls_.spawn("billing.release_method", [this, one] { return release_method(one); });
+    }
+    co_await db::transact_each(db_, due, "could not advance a subscription", advance_subscription);
+    co_return due.empty() && releases.empty() ? std::chrono::microseconds(idle_poll) : 0us;
+}
+
+// An idempotency key lasts a day and a restored backup forgets our calls, so each attempt begins with a search at the
+// provider. A cancellation that commits between the last check and the charge cannot stop it; that charge is refunded.
+async::task<payment_response> payment_worker::charge_once(provider& by, payment_ptr p)
+{
+    auto out = co_await by.find_charge(p->account, p->request);
+    if (!out.is_known || out.transition)
+        co_return out;
+    auto check = [&](db::transaction& tx) { return may_charge(tx, p->request.payment_id); };
+    const bool is_wanted = co_await db_.read_once(check);
+    if (!is_wanted) {
+        out.transition = payment_trigger::refused; // reconciliation finds a call that was still under way
+        out.detail = "order_closed";
+        co_return out;
+    }
+    out = co_await by.charge_saved_method(p->account, p->request);
+    if (out.is_charge_rejected && base::now() > p->request.first_asked_at + max_rejection_time) {
+        out.is_known = true;
+        out.transition = payment_trigger::refused;
+    }
+    co_return out;
+}
+
+// After a crash at any point the token is due again, and revoking it twice is harmless.
+async::task<void> payment_worker::release_method(std::shared_ptr<const due_release> due)
+{
+    auto* by = provider_by_name(due->account.provider);
+    if (!by)
+        co_return;
+    const bool is_released = co_await by->release_saved_method(due->account, due->token);
+    auto body = [&](db::transaction& tx) { delete_saved_method(tx, due->payment_id); };
+    if (is_released)
+        co_await db_.transact(body);
 }
 
 // ---- Refunds ----
@@ -254,6 +317,7 @@ async::task<void> payment_worker::verify_and_save_account(site::actor by, accoun
         throw site::not_found("Unknown payment provider.", "provider");
     verified_account t;
     t.is_on = w.is_on;
+    t.offers_renewal = w.offers_renewal && provider_can_renew(w.provider);
     t.payment_window = there->payment_window();
     for (const auto c : {currency::rub, currency::uah, currency::usd, currency::eur, currency::usdt,
              currency::ton, currency::stars})

@@ -1,5 +1,5 @@
 // The payment worker calls the providers: it creates and polls payments and refunds, fetches refunds and disputes that
-// began at a provider, issues final receipts, and reconciles payments.
+// began at a provider, issues final receipts, renews subscriptions, and reconciles payments.
 #pragma once
 
 #include "clients/payment_provider.hpp"
@@ -10,6 +10,7 @@
 #include "storage/provider_accounts.hpp"
 #include "storage/provider_refunds_and_disputes.hpp"
 #include "storage/refunds.hpp"
+#include "storage/saved_methods.hpp"
 
 #include "coursegate/async/background_loop.hpp"
 #include "coursegate/async/component.hpp"
@@ -61,11 +62,14 @@ private:
     async::task<std::chrono::microseconds> process_due_refunds();
     async::task<std::chrono::microseconds> process_due_reversals();
     async::task<std::chrono::microseconds> process_due_receipts();
+    async::task<std::chrono::microseconds> process_due_subscriptions();
     async::task<std::chrono::microseconds> reconcile_payments();
 
     payment_ptr with_return_url(due_payment p) const;
     async::task<void> poll_payment(payment_ptr p);
     async::task<void> poll_payment_and_signal(payment_ptr p, std::shared_ptr<async::signal> done);
+    async::task<payment_response> charge_once(provider& by, payment_ptr p);
+    async::task<void> release_method(std::shared_ptr<const due_release> due);
     async::task<void> send_refund(refund_ptr r);
     async::task<void> fetch_reversals(std::shared_ptr<const due_reversals> due);
     async::task<void> send_final_receipt(std::shared_ptr<const due_receipt> due);

@@ -5,6 +5,7 @@
 #include "storage/ledger.hpp"
 #include "storage/order_sql_helpers.hpp"
 #include "storage/provider_account_rows.hpp"
+#include "storage/subscriptions.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -118,6 +119,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
     tx.exec(insert_dispute, id, payment_id, amount.parts, note);
     auto out = read_dispute(tx.exec(select_dispute, id)[0]);
     audit_dispute(tx, by, "dispute.open", o, out);
+    cancel_subscription_of(tx, o, cancel_reason::dispute, site::cause_of(by));
     return out;
 }
 
@@ -148,6 +150,7 @@ void record_provider_dispute(
         return;
     const auto payment_id = db::get<base::uuid>(found[0], "payment_id");
     const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
+    cancel_subscription_of(tx, o, cancel_reason::dispute);
     if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != o.total.currency)
         return record_discrepancy(tx, {discrepancy_kind::refunded_there, account_id, listed.object_id,
                                           payment_id, o.order_id, o.total, listed.amount});

@@ -3,6 +3,7 @@
 #include "storage/order_sql_helpers.hpp"
 #include "storage/refund_requests.hpp"
 #include "storage/seat_inventory.hpp"
+#include "storage/subscriptions.hpp"
 #include "storage/waitlist.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
@@ -33,7 +34,9 @@ constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
     returning o.*, (select code from billing.codes where code_id = o.code_id),
       (o.contents -> 0 ->> 'course_id')::bigint as first_course,
       ends_at > now() and not exists (select from billing.orders n where n.user_id = o.user_id
-        and billing.is_repeat_purchase(n, o) and n.state = 'paid' and n.ends_at > o.ends_at) as matters,
+        and billing.is_repeat_purchase(n, o) and n.state = 'paid' and n.ends_at > o.ends_at)
+        and not exists (select from billing.v_subscriptions s
+          where s.user_id = o.user_id and s.product_id = o.product_id and s.state <> 'cancelled') as matters,
       exists (select from billing.products p where p.product_id = o.product_id and p.state = 'on_sale') as is_on_sale)"};
 
 constexpr db::statement select_deleted_user_orders{"billing.select_deleted_user_orders",
@@ -72,6 +75,7 @@ constexpr db::statement update_entitlements_owner{"billing.move_rights",
 constexpr db::statement delete_old{"billing.purge_orders", R"(
     with old as (select order_id from billing.orders o where email = '' and created_at < now() - make_interval(years => $1)
           and not exists (select from accounts.v_emails where user_id = o.user_id)
+          and not exists (select from billing.payments join billing.saved_methods using (payment_id) where order_id = o.order_id)
         order by created_at limit $2 for update skip locked),
       paid as (delete from billing.payments where order_id in (select order_id from old) returning payment_id),
       returned as (delete from billing.refunds where payment_id in (select payment_id from paid)),
@@ -134,6 +138,8 @@ void anonymize_buyer(db::transaction& tx, const base::uuid& user_id)
     const auto all = read_order_ids(tx.exec(select_deleted_user_orders, user_id));
     if (all.empty())
         return;
+    for (const auto& s : list_buyer_subscriptions(tx, user_id))
+        cancel_subscription(tx, s.subscription_id, cancel_reason::erasure);
     const auto [from, to] = transition_for(order_trigger::cancelled);
     const auto cancelled = read_order_ids(tx.exec(cancel_waiting, all, from, to));
     release_promo_uses(tx, cancelled);

@@ -2,12 +2,14 @@
 #include "domain/input_checks.hpp"
 #include "domain/payment_limits.hpp"
 #include "domain/promo_code_pricing.hpp"
+#include "domain/renewal_decision.hpp"
 #include "storage/order_sql_helpers.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_account_rows.hpp"
 #include "storage/seat_inventory.hpp"
 #include "storage/shop_quotas.hpp"
+#include "storage/subscriptions.hpp"
 #include "storage/waitlist_offers.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -39,7 +41,7 @@ constexpr db::statement lock_buyer{"billing.lock_buyer", R"(
 
 constexpr db::statement expire_older{"billing.expire_older_orders", R"(
     update billing.orders o set state = $4, expires_at = now()
-    where user_id = $1 and product_id = $2 and state = any ($3)
+    where user_id = $1 and product_id = $2 and state = any ($3) and period is null
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning order_id)"};
 
@@ -105,10 +107,10 @@ constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
 constexpr db::statement insert_order{"billing.insert_order", R"(
     insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
       given_by, holds_places, expires_at, quantity, came_by, seller_id, title, term, days, until, contents,
-      mailbox_id, network)
+      mailbox_id, network, renewal_consent)
     select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, $13,
       now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*,
-      (select mailbox_id from accounts.v_mailboxes where user_id = $3), case when $13 then $14::text end
+      (select mailbox_id from accounts.v_mailboxes where user_id = $3), case when $13 then $14::text end, $15
     from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
     on conflict (order_id) do nothing)"};
 
@@ -236,13 +238,27 @@ std::optional<order_error> check_order_rate_limit(
     return std::nullopt;
 }
 
+// False: this purchase cannot renew. A subscription in Stars lasts Telegram's 30 days instead of a calendar month.
+bool apply_renewal_terms(db::transaction& tx, const order_input& w, product_offer& offer, const quote& price)
+{
+    auto terms = nlohmann::json::parse(offer.terms);
+    if (!can_renew(w.payment_method, terms.value("term", ""), price.full_price, price.total) ||
+        std::ranges::count(list_renewing_providers(tx, offer.seller_id), w.payment_method) == 0)
+        return false;
+    if (price.total.currency == currency::stars) {
+        terms.update({{"term", "days"}, {"days", star_period.count()}});
+        offer.terms = terms.dump();
+    }
+    return true;
+}
+
 // False: the id belongs to another order. An order that costs nothing is paid at once, unless it is an offer.
 bool create_order(db::transaction& tx, const order_input& w, const product_offer& offer, const quote& price,
     const std::optional<std::string>& given_by = {}, const events::cause& because = {})
 {
     const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
         to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id, given_by,
-        offer.terms, w.quantity, w.came_by, offer.seats.has_value(), w.network);
+        offer.terms, w.quantity, w.came_by, offer.seats.has_value(), w.network, w.renewal_consent);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)
@@ -279,6 +295,8 @@ placed_order place_order(db::transaction& tx, const order_input& w)
     const auto price = quote_price(tx, w, offer);
     if (price.refusal)
         return {price.refusal};
+    if (w.renewal_consent && !apply_renewal_terms(tx, w, offer, price))
+        return {order_error::cannot_renew};
     if (const auto refusal = w.is_offer ? std::nullopt : check_order_rate_limit(tx, w, offer, price))
         return {refusal};
     offer.seats = lock_available_seats(tx, w.product_id, w.user_id);

@@ -11,6 +11,7 @@
 #include "storage/refunds.hpp"
 #include "storage/sale_notifications.hpp"
 #include "storage/seat_inventory.hpp"
+#include "storage/subscriptions.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -33,13 +34,16 @@ using texts::say;
 constexpr db::statement select_buyer{
     "billing.buyer_of_order", "select user_id from billing.orders where order_id = $1"};
 
-// Late money also finds the product owned if the buyer has reached the limit for one person meanwhile.
+// Late money also finds the product owned if the buyer has reached the limit for one person meanwhile, or has
+// bought the time of a subscription's period again.
 constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id), at_hand,
-      code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended,
+      code_id is not null and not holds_use as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in))
         or o.state = 'expired' and (select had > 0 and o.quantity > most from billing.quantity_limit(o.product_id, o.user_id))
+        or o.state = 'expired' and o.begins_at is not null and exists (select from billing.orders e
+          where e.user_id = o.user_id and e.state = 'paid' and e.ends_at > o.begins_at and billing.is_repeat_purchase(e, o))
         as is_owned
     from billing.orders o, billing.order_balance(o.order_id) where order_id = $1)"};
 
@@ -52,14 +56,14 @@ constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
     update billing.orders set holds_use = true where order_id in (select order_id from taken))"};
 
 // A renewal starts when the buyer's current term ends. Months count from the day on which the first of them began, in
-// the buyer's calendar.
+// the buyer's calendar. The order of a subscription's later period has its dates already.
 constexpr db::statement update_paid{"billing.pay_order", R"(
-    update billing.orders o set state = $2, paid_at = now(), begins_at = b.begins_at,
-      counted_from = b.counted_from, months = b.months,
+    update billing.orders o set state = $2, paid_at = now(), begins_at = coalesce(o.begins_at, b.begins_at),
+      counted_from = coalesce(o.counted_from, b.counted_from), months = coalesce(o.months, b.months),
       is_test = exists (select from billing.payments p where p.order_id = $1 and p.state = 'succeeded' and p.is_test),
-      ends_at = case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
+      ends_at = coalesce(o.ends_at, case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
         when 'forever' then null else billing.months_later(b.counted_from, b.months,
-          (select time_zone from accounts.v_notice_settings where user_id = o.user_id)) end
+          (select time_zone from accounts.v_notice_settings where user_id = o.user_id)) end)
     from (select n.order_id, coalesce(last.ends_at, now()) as begins_at,
             coalesce(last.counted_from, last.ends_at, now()) as counted_from,
             coalesce(last.months, 0) + case n.term when 'month' then 1 when 'year' then 12 end as months
@@ -101,19 +105,13 @@ constexpr db::statement select_refund_made{"billing.refund_made", R"(
 constexpr db::statement select_self_confirmed{"billing.select_self_confirmed",
     "select from billing.order_goods join billing.v_self_confirmed_goods using (item_id) where order_id = $1"};
 
-constexpr db::statement select_language{
-    "billing.language_of_buyer", "select locale from accounts.v_notice_settings where user_id = $1"};
-
 // Created at startup: Prometheus counts the first order only if it has seen a 0.
 auto& paid_orders = metrics::get_counter("coursegate_orders_paid_total", "Paid orders, excluding gifts");
 
 // In the buyer's locale.
 std::string format_amount_for_buyer(db::transaction& tx, const order& o, std::int64_t parts)
 {
-    const money m{parts, o.total.currency};
-    const auto found = tx.exec(select_language, o.user_id);
-    return found.empty() ? format_money_neutral(m)
-                         : format_money(m, db::get<std::string>(found[0], "locale"));
+    return format_money_for_user(tx, o.user_id, {parts, o.total.currency});
 }
 
 events::notice_wanted order_notification(events::sender from, const order& o, const std::string& what,
@@ -134,7 +132,7 @@ std::string_view purchase_notification_text(const order& o)
     if (o.is_free())
         return o.ends_at ? say("You have free access until {ends}. {how}")
                          : say("Your order is free of charge. {how}");
-    if (o.opens == unlock_mode::no_videos)
+    if (o.opens == unlock_mode::no_videos || o.is_renewal())
         return o.is_given
                    ? (o.ends_at ? say("You received this as a gift. You have access until {ends}.")
                                 : say("You received this as a gift."))
@@ -150,21 +148,28 @@ std::string_view purchase_notification_text(const order& o)
                : say("Payment successful. {how} Your receipt is on the purchase page.");
 }
 
-events::notice_wanted purchase_notification(db::transaction& tx, const order& o, std::int64_t course_id)
+// `renewing`: the subscription that this order has begun or renewed.
+events::notice_wanted purchase_notification(
+    db::transaction& tx, const order& o, std::int64_t course_id, const std::optional<subscription>& renewing)
 {
     static const texts::catalogue all;
-    texts::user_locale buyer;
-    for (const auto& r : tx.exec(select_language, o.user_id))
-        buyer.language = db::get<std::string>(r, "locale");
+    const auto buyer = locale_of_user(tx, o.user_id);
     const texts::localizer tr(all, buyer);
     auto n = order_notification(events::sender::course_if(o.is_given, course_id), o, "paid",
-        say("You now have access to “{title}”"), purchase_notification_text(o), {});
-    n.order_id = o.order_id;
-    if (o.opens != unlock_mode::no_videos)
+        o.is_renewal() ? say("“{title}” is renewed") : say("You now have access to “{title}”"),
+        purchase_notification_text(o), {});
+    if (!o.is_renewal())
+        n.order_id = o.order_id;
+    if (o.opens != unlock_mode::no_videos && !o.is_renewal())
         n.values["how"] = unlock_mode_text(tr, o.opens);
     if (!o.is_given)
         n.details = tr.text(say("Order {number}. Total: {total}"),
             {{"number", std::to_string(o.number)}, {"total", format_money(o.total, buyer.language)}});
+    if (renewing)
+        n.details = n.details.value_or("") + "\n\n" +
+                    tr.text(say("Next payment: {amount} on {day}. You can cancel anytime in Purchases."),
+                        {{"amount", format_money(renewing->amount, buyer.language)},
+                            {"day", tr.format_day(renewing->renews_at)}});
     if (o.ends_at)
         n.times = {{"ends", *o.ends_at}};
     n.course_id = course_id;
@@ -208,6 +213,7 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
     const auto r = tx.exec(update_paid, order_id, transition_for(order_trigger::fully_paid).to)[0];
     const auto o = read_order(r);
     create_order_entitlements(tx, order_id);
+    const auto renewing = o.has_renewal_consent ? record_paid_period(tx, order_id, because) : std::nullopt;
     const auto [from, to] = transition_for(order_trigger::timed_out);
     release_promo_uses(tx, read_order_ids(tx.exec(expire_redundant_orders, order_id, from, to)));
     post_to_ledger(tx, {order_id, o.seller_id}, "", revenue_entries(order_id, o.total));
@@ -216,10 +222,11 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
     std::vector<events::envelope> news;
     for (const auto course_id : courses)
         news.push_back(entitlement_changed_event(o.user_id, course_id, because));
-    const auto make_notification =
-        db::get<bool>(r, "has_open_amount") ? custom_amount_notification : purchase_notification;
     if (tx.exec(select_self_confirmed, order_id).empty())
-        news.push_back(events::wrap(service, make_notification(tx, o, courses.at(0)), because));
+        news.push_back(events::wrap(service,
+            db::get<bool>(r, "has_open_amount") ? custom_amount_notification(tx, o, courses.at(0))
+                                                : purchase_notification(tx, o, courses.at(0), renewing),
+            because));
     if (!o.is_given)
         news.push_back(events::wrap(service, order_paid_event(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);
@@ -303,12 +310,16 @@ void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const 
         news.push_back(entitlement_changed_event(o.user_id, course_id, because));
     close_order(tx, order_id, *next);
     outbox::add_envelopes(tx, news);
+    cancel_subscription_of(tx, o, cancel_reason::refund, because);
 }
 
 void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& order_id)
 {
     const auto o = load_order_for_update(tx, order_id);
     const auto next = next_state(o.state, order_trigger::cancelled);
+    if (o.is_renewal()) // that would end the subscription, which needs another permission
+        throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
+            "This order renews a subscription. Cancel the subscription instead.", "id");
     if (!next)
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This order is no longer awaiting payment.", "id");

@@ -4,6 +4,7 @@
 #include "storage/orders.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/texts/localizer.hpp"
 
 #include <cstdint>
 #include <string>
@@ -36,5 +37,9 @@ events::envelope entitlement_changed_event(
 
 // Formats an amount for a text whose language is not known yet: "1 500 ₽", "$12.50".
 std::string format_money_neutral(const money& m);
+
+// The defaults if the account is gone.
+texts::user_locale locale_of_user(db::transaction& tx, const base::uuid& user_id);
+std::string format_money_for_user(db::transaction& tx, const base::uuid& user_id, const money& m);
 
 } // namespace coursegate::billing

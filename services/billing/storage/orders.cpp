@@ -11,8 +11,8 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(order, (),
-    (order_id, number, seller_id, product_id, user_id, email, title, created_at, expires_at, paid_at,
-        begins_at, ends_at, holds_places, quantity, returned, withheld, came_by, is_test))
+    (order_id, number, seller_id, product_id, user_id, email, title, term, created_at, expires_at, paid_at,
+        begins_at, ends_at, holds_places, quantity, returned, withheld, came_by, is_test, subscription_id))
 
 namespace {
 
@@ -72,6 +72,9 @@ constexpr db::statement free_uses{"billing.release_uses", R"(
     update billing.codes c set taken = taken - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
+constexpr db::statement select_locale{
+    "billing.locale_of_user", "select locale, time_zone from accounts.v_notice_settings where user_id = $1"};
+
 std::vector<order> read_orders(const pqxx::result& rows)
 {
     std::vector<order> out;
@@ -86,6 +89,7 @@ order read_order(const pqxx::row& r)
 {
     const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
     auto out = db::read<order>(r);
+    out.has_renewal_consent = !r["renewal_consent"].is_null();
     out.is_given = !r["given_by"].is_null();
     out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
@@ -124,6 +128,18 @@ std::string format_money_neutral(const money& m)
 {
     const bool is_behind = m.currency == currency::rub || m.currency == currency::uah;
     return format_money(m, is_behind ? "ru" : "en");
+}
+
+texts::user_locale locale_of_user(db::transaction& tx, const base::uuid& user_id)
+{
+    for (const auto& r : tx.exec(select_locale, user_id))
+        return {db::get<std::string>(r, "locale"), db::get<std::string>(r, "time_zone")};
+    return {};
+}
+
+std::string format_money_for_user(db::transaction& tx, const base::uuid& user_id, const money& m)
+{
+    return format_money(m, locale_of_user(tx, user_id).language);
 }
 
 void prefer_index_scans(db::transaction& tx)

@@ -31,6 +31,7 @@ struct order
     base::uuid user_id{};
     std::string email;
     std::string title;
+    std::string term; // as the product had it: "month"
     money full_price;
     money total;
     std::string code; // the promo code; empty: none
@@ -45,10 +46,13 @@ struct order
     bool holds_places = false;                  // seats are limited, so `expires_at` is never extended
     int quantity = 1;                           // the prices are those of all items together
     int returned = 0;                           // items that were refunded one by one
-    std::int64_t withheld = 0; // the amount of their price that the seller kept, in minor units
-    std::string came_by{};     // the ?from= tag; empty: none
-    bool is_test = false;      // paid with test money or, while unpaid, last sent to a test account
+    std::int64_t withheld = 0;        // the amount of their price that the seller kept, in minor units
+    std::string came_by{};            // the ?from= tag; empty: none
+    bool is_test = false;             // paid with test money or, while unpaid, last sent to a test account
+    bool has_renewal_consent = false; // the buyer has agreed to automatic renewal
+    std::optional<base::uuid> subscription_id{};
 
+    bool is_renewal() const { return subscription_id && *subscription_id != order_id; }
     bool is_free() const { return full_price.parts == 0 && !is_given; } // by its price, not by a code
 };
 
@@ -97,6 +101,8 @@ struct order_input
     bool is_offer =
         false; // a waitlist offer: takes the seats reserved for the waitlist, and stays open even if free
     std::optional<std::string> network{}; // as buyer_network() returns it
+    // The terms of automatic renewal by `payment_method`, as the buyer has read them; nothing: a single purchase.
+    std::optional<std::string> renewal_consent{};
 };
 
 struct placed_order

@@ -1,4 +1,5 @@
 #include "domain/poll_backoff.hpp"
+#include "domain/renewal_decision.hpp"
 #include "storage/discrepancies.hpp"
 #include "storage/ledger.hpp"
 #include "storage/missing_receipts.hpp"
@@ -8,6 +9,8 @@
 #include "storage/provider_account_rows.hpp"
 #include "storage/provider_accounts.hpp"
 #include "storage/provider_refunds_and_disputes.hpp"
+#include "storage/renewals.hpp"
+#include "storage/saved_methods.hpp"
 
 #include "coursegate/base/clock.hpp"
 
@@ -27,7 +30,9 @@ constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment
+      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
+      t.saves_method, t.charged_method, (select ends_at from billing.orders
+        where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -43,7 +48,9 @@ constexpr db::statement lease_one_payment{"billing.lease_one_payment", R"(
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment
+      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
+      t.saves_method, t.charged_method, (select ends_at from billing.orders
+        where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -93,8 +100,9 @@ constexpr db::statement schedule_refunds{"billing.schedule_refunds", R"(
 
 constexpr db::statement insert_found{"billing.credit_found_payment", R"(
     insert into billing.payments
-      (payment_id, order_id, account_id, currency, amount, state, request_key, object_id, succeeded_at, is_test)
-    values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3))
+      (payment_id, order_id, account_id, currency, amount, state, request_key, object_id, succeeded_at, is_test, created_at)
+    values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3),
+      coalesce($7, now()))
     on conflict (account_id, object_id) do nothing
     returning payment_id)"};
 
@@ -124,6 +132,11 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     p.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
     p.expires_at = db::get<base::time_point>(r, "expires_at");
     p.should_close = db::get<bool>(r, "is_to_close");
+    p.saves_method = db::get<bool>(r, "saves_method");
+    p.saved_method = db::get_optional<std::string>(r, "charged_method").value_or("");
+    // Not the order's own beginning, which may be later after a restore than it was at the first attempt.
+    p.chargeable_since =
+        db::get_optional<base::time_point>(r, "previous_end").value_or(p.first_asked_at) - charge_lead_time;
     return out;
 }
 
@@ -133,7 +146,9 @@ std::optional<base::time_point> next_poll_time(const due_payment& p, const payme
     if (a.next_poll_at)
         return *a.next_poll_at == base::time_point::max() ? std::nullopt : a.next_poll_at;
     const auto now = base::now();
-    return now + next_poll_delay(p.poll_count, now < p.request.expires_at + checkout_grace_period);
+    const bool is_buyer_waiting =
+        p.request.saved_method.empty() && now < p.request.expires_at + checkout_grace_period;
+    return now + next_poll_delay(p.poll_count, is_buyer_waiting);
 }
 
 // How the provider's payment differs from the payment that we asked for, if it does.
@@ -155,6 +170,8 @@ void credit_payment(db::transaction& tx, const due_payment& p, const payment_res
     if (a.fee)
         post_to_ledger(tx, of, p.account.provider, fee_entries(asked.payment_id, *a.fee));
     track_missing_receipt(tx, {asked.payment_id, asked.payment_id, a.object_id, asked.amount, a.receipt});
+    if (asked.saves_method)
+        add_saved_method(tx, asked.payment_id, a.saved_method);
     settle_order(tx, asked.order_id);
 }
 
@@ -195,6 +212,8 @@ void record_provider_response(db::transaction& tx, const due_payment& p, const p
 {
     prefer_index_scans(tx);
     record_credentials_error(tx, p.account.account_id, a.trouble);
+    if (a.is_renewal_rejected)
+        record_renewal_rejected(tx, p.account.account_id);
     if (a.is_mode_outdated) {
         tx.exec(schedule_mode_refresh, p.account.account_id);
         tx.wake_after_commit(std::string(payments_topic));
@@ -212,6 +231,8 @@ void record_provider_response(db::transaction& tx, const due_payment& p, const p
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
         tx.exec(update_from_response, asked.payment_id, is_over ? std::nullopt : next_poll_time(p, a),
             to_string(now), a.object_id, a.pay_url, a.pay_text, a.detail);
+        if (is_over && !asked.saved_method.empty())
+            wake_subscription_of(tx, asked.order_id);
     }
     else if (before == payment_state::succeeded)
         return;
@@ -247,12 +268,13 @@ void credit_untracked_payment(db::transaction& tx, const untracked_payment& f, c
 {
     const auto id = base::new_uuid();
     const auto made = tx.exec(insert_found, id, f.order_id, f.account_id, to_string(f.amount.currency),
-        f.amount.parts, f.object_id);
+        f.amount.parts, f.object_id, f.paid_at);
     if (made.empty())
         return;
     const auto a = tx.exec(select_account, f.account_id)[0];
     post_to_ledger(tx, {f.order_id, db::get<base::uuid>(a, "seller_id")}, db::get<std::string>(a, "provider"),
         payment_entries(id, f.amount));
+    add_saved_method(tx, id, f.saved_method);
     settle_order(tx, f.order_id, because);
 }
 

@@ -33,14 +33,14 @@ constexpr db::statement mark_test_order{
     "billing.mark_test_order", "update billing.orders set is_test = $2 where order_id = $1"};
 
 constexpr db::statement select_method{"billing.select_method",
-    "select account_id, is_test, now() + waits as until from billing.provider_accounts"
+    "select account_id, is_test, renewal = 'on' as offers_renewal, now() + waits as until from billing.provider_accounts"
     " where seller_id = $1 and is_on and $2 = any (currencies) and provider = $3"
     " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
 constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('wanted', 'asked', 'open')
-      and p.is_test = a.is_test
+      and p.is_test = a.is_test and p.charged_method is null
     order by p.created_at desc limit 1)"};
 
 constexpr db::statement reselect_payment{"billing.choose_payment_again", R"(
@@ -50,14 +50,16 @@ constexpr db::statement reselect_payment{"billing.choose_payment_again", R"(
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
 // when it is due, 3 seconds later.
 constexpr db::statement insert_payment{"billing.insert_payment",
-    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test)"
-    " values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds', $7)"};
+    "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test,"
+    " saves_method) values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds', $7, $8)"};
 
 // One statement, because the buyer holds a promo code's lock that other buyers wait for.
 constexpr db::statement insert_first_payment{"billing.insert_first_payment", R"(
     with wanted as (
-      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test)
-      select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds', a.is_test
+      insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at, is_test,
+        saves_method)
+      select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds', a.is_test,
+        o.renewal_consent is not null
       from billing.orders o join billing.provider_accounts a using (seller_id)
       where o.order_id = $2 and o.state = 'open' and a.provider = $3 and a.is_on and o.currency = any (a.currencies)
         and not (o.holds_places and a.provider = 'transfer')
@@ -96,6 +98,7 @@ payment read_payment(const pqxx::row& r)
 {
     auto out = db::read<payment>(r);
     out.amount = read_money(r, "amount", "currency").value();
+    out.is_automatic = !r["charged_method"].is_null();
     out.state = parse_payment_state(db::get<std::string>(r, "state"));
     return out;
 }
@@ -155,7 +158,7 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     check_payment_quota(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,
-        base::new_uuid(), is_test);
+        base::new_uuid(), is_test, o.has_renewal_consent && db::get<bool>(found[0], "offers_renewal"));
     return read_payment(tx.exec(select_payment, id)[0]);
 }
 

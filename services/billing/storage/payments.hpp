@@ -33,6 +33,7 @@ struct payment
     base::time_point created_at{};
     std::optional<base::time_point> succeeded_at{};
     bool is_test = false;
+    bool is_automatic = false; // a charge of a saved method
 };
 
 // The providers through which a seller accepts this currency from `buyer`: "yookassa", "transfer". Accounts
@@ -81,6 +82,8 @@ void confirm_bank_transfer(
 
 // A commit that makes payments or refunds due wakes this topic (db::pool::on_commit).
 inline constexpr std::string_view payments_topic = "billing.payments";
+// The same for subscriptions, and for saved methods that are to be revoked.
+inline constexpr std::string_view subscriptions_topic = "billing.subscriptions";
 
 struct due_payment
 {
@@ -115,13 +118,15 @@ struct unsettled_ages
 unsettled_ages oldest_unsettled_ages(db::transaction& tx);
 
 // Money that a provider holds for one of our orders, from a payment that we have no row for: an invoice was
-// paid twice.
+// paid twice, or Telegram has renewed a subscription.
 struct untracked_payment
 {
     base::uuid order_id{};
     base::uuid account_id{};
     std::string object_id;
     money amount;
+    std::optional<base::time_point> paid_at{}; // by the provider's clock; nothing: now
+    std::string saved_method{};
 };
 // Books the money once, and settles the order.
 void credit_untracked_payment(

@@ -25,7 +25,7 @@ enum class term
     forever,
     days,
     until,
-    month, // renewed manually
+    month, // these two can renew automatically
     year,
 };
 std::string_view to_string(term t);

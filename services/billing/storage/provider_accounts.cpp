@@ -15,7 +15,7 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, notice_token, checked_at))
 BOOST_DESCRIBE_STRUCT(account_mode, (), (is_test, issues_receipts))
-BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_on, trouble, checked_at))
+BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_on, renewal, trouble, checked_at))
 
 namespace {
 
@@ -31,11 +31,15 @@ constexpr db::statement select_account_by_token{"billing.account_by_token",
 constexpr db::statement upsert_account{"billing.save_account", R"(
     insert into billing.provider_accounts
       (account_id, seller_id, provider, is_on, settings, currencies, waits, secret_box, notice_token, notice_secret_box,
-        is_test, issues_receipts)
-    values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9, $10, $11, $12)
+        is_test, issues_receipts, renewal)
+    values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9, $10, $11, $12, $13)
     on conflict (seller_id, provider) do update set is_on = excluded.is_on, settings = excluded.settings,
       currencies = excluded.currencies, waits = excluded.waits, secret_box = excluded.secret_box, checked_at = now(), trouble = '',
-      notice_secret_box = excluded.notice_secret_box, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts)"};
+      notice_secret_box = excluded.notice_secret_box, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts,
+      renewal = excluded.renewal)"};
+
+constexpr db::statement update_renewal_rejected{"billing.reject_renewal",
+    "update billing.provider_accounts set renewal = 'rejected' where account_id = $1 and renewal = 'on'"};
 
 constexpr db::statement update_mode{"billing.save_account_mode",
     "update billing.provider_accounts set is_test = $3, issues_receipts = $4 where account_id = $1 and checked_at = $2"};
@@ -160,10 +164,12 @@ void save_provider_account(
     };
     tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_on, a.settings.dump(), currencies,
         t.payment_window.count(), sealed("secret_box", a.secret), a.notice_token,
-        sealed("notice_secret_box", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts);
+        sealed("notice_secret_box", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
+        std::string(t.offers_renewal ? "on" : "off"));
     site::write_audit(tx, service, by, "payment_account.save",
         account_audit_target(tx, a.seller_id, a.provider), nullptr,
-        {{"settings", a.settings}, {"currencies", currencies}, {"is_on", t.is_on}});
+        {{"settings", a.settings}, {"currencies", currencies}, {"is_on", t.is_on},
+            {"offers_renewal", t.offers_renewal}});
 }
 
 void set_account_enabled(db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool on)
@@ -194,6 +200,11 @@ void save_account_mode(db::transaction& tx, const provider_account& a, const acc
 void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& trouble)
 {
     tx.exec(update_trouble, account_id, trouble);
+}
+
+void record_renewal_rejected(db::transaction& tx, const base::uuid& account_id)
+{
+    tx.exec(update_renewal_rejected, account_id);
 }
 
 } // namespace coursegate::billing

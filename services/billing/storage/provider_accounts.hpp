@@ -35,6 +35,7 @@ struct account_input
     base::secret webhook_secret{};      // the same
     std::vector<currency> currencies{}; // to accept; empty: all that the provider takes
     bool is_on = true;
+    bool offers_renewal = false;
 };
 
 struct seller_account
@@ -46,6 +47,7 @@ struct seller_account
     bool has_secret = false;
     bool has_webhook_secret = false;
     bool is_on = true;
+    std::string renewal;      // "on", "off", or "rejected" by the provider
     std::string webhook_path; // relative to the site's URL; the seller enters it at the provider
     std::string trouble;      // the provider's error; empty: none
     std::optional<base::time_point> checked_at{};  // when the account last passed the test
@@ -67,6 +69,7 @@ struct verified_account
     std::vector<currency> currencies;
     std::chrono::minutes payment_window{}; // how long an order stays open for the buyer's money
     bool is_on = true;
+    bool offers_renewal = false;
 };
 void save_provider_account(
     db::transaction& tx, const base::keyring& keys, const site::actor& by, const verified_account& t);
@@ -84,5 +87,8 @@ void save_account_mode(db::transaction& tx, const provider_account& a, const acc
 
 // Records that the provider rejects the account's keys; an empty `trouble` records that they work again.
 void record_credentials_error(db::transaction& tx, const base::uuid& account_id, const std::string& trouble);
+
+// Stops offering automatic renewal with this account, until the seller enables it again.
+void record_renewal_rejected(db::transaction& tx, const base::uuid& account_id);
 
 } // namespace coursegate::billing

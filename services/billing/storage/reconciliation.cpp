@@ -6,6 +6,8 @@
 #include "storage/payments.hpp"
 #include "storage/provider_account_rows.hpp"
 #include "storage/provider_refunds_and_disputes.hpp"
+#include "storage/renewals.hpp"
+#include "storage/star_charges.hpp"
 
 #include "coursegate/site/audit.hpp"
 
@@ -33,11 +35,13 @@ constexpr db::statement select_known_orders{
     "billing.known_orders", "select order_id from billing.orders where order_id = $1 and seller_id = $2"};
 
 // Payments that succeeded here and are missing from the provider's list. Skips those of the last hour: they
-// may have succeeded after the list was read. Test keys and live keys have separate lists.
+// may have succeeded after the list was read. Test keys and live keys have separate lists. After a restore, a
+// renewal may be older at the provider than its row is.
 constexpr db::statement select_missing_at_provider{"billing.payments_not_there", R"(
-    select payment_id, order_id, object_id, amount, currency from billing.payments
-    where account_id = $1 and state = 'succeeded' and object_id is not null and not object_id = any ($3)
-      and created_at > $2::timestamptz + interval '1 day' and succeeded_at < now() - interval '1 hour' and is_test = $4)"};
+    select payment_id, order_id, object_id, amount, p.currency from billing.payments p join billing.orders o using (order_id)
+    where account_id = $1 and p.state = 'succeeded' and object_id is not null and not object_id = any ($3)
+      and least(p.created_at, o.begins_at) > $2::timestamptz + interval '1 day'
+      and succeeded_at < now() - interval '1 hour' and p.is_test = $4)"};
 
 constexpr db::statement update_reconciled{"billing.finish_comparison", R"(
     update billing.provider_accounts set compared_until = now(),
@@ -86,7 +90,13 @@ std::map<std::string, known_payment> load_known_payments(
 void handle_unknown_payment(db::transaction& tx, const provider_account& a, const provider_payment& p)
 {
     const auto order_id = order_id_from_reference(p.reference);
-    if (order_id && !tx.exec(select_known_orders, *order_id, a.seller_id).empty())
+    const auto payment_id = payment_id_from_reference(p.reference);
+    if (!order_id)
+        return;
+    if (a.provider == "stars" && payment_id) // the bot's event about this charge is still on its way
+        record_star_charge(tx, {*payment_id, p.object_id}, {});
+    else if (!restore_renewal_payment(tx, a, *order_id, p) &&
+             !tx.exec(select_known_orders, *order_id, a.seller_id).empty())
         record_discrepancy(
             tx, {discrepancy_kind::unknown, a.account_id, p.object_id, {}, order_id, {}, p.amount});
 }

@@ -40,6 +40,7 @@ constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
 constexpr db::statement select_views_and_unpaid{"billing.views_and_unpaid", R"(
     with placed as (select product_id, count(*) as orders, count(*) filter (where paid_at is null) as unpaid
         from billing.orders where seller_id = $1 and currency = $2 and total > 0 and given_by is null
+          and (paid_at is not null or coalesce(period, 1) = 1)
           and coalesce(paid_at, created_at) >= $3 and coalesce(paid_at, created_at) < $4 group by 1)
     select coalesce(sum(o.unpaid), 0)::int as unpaid, coalesce(sum(greatest(o.orders,
         (select sum(views) from billing.product_views v where v.product_id = p.product_id

@@ -51,9 +51,12 @@ constexpr db::statement lock_sellers_of_orders{"billing.lock_stocks_of_orders", 
     select billing.lock_seller(seller_id) from (
       select distinct seller_id from billing.orders where order_id = any ($1) order by seller_id) sellers)"};
 
+// A subscriber keeps the seat until the renewal is paid or cancelled, however long billing was down.
 constexpr db::statement leave_ended_seats{"billing.leave_ended_seats", R"(
     update billing.orders set has_left_place = true where order_id = any (array(
-        select order_id from billing.orders where state = 'paid' and ends_at <= now() and not has_left_place
+        select order_id from billing.orders o where state = 'paid' and ends_at <= now() and not has_left_place
+          and not exists (select from billing.subscriptions s
+            where s.subscription_id = o.subscription_id and s.period = o.period and s.state <> 'cancelled')
         order by ends_at limit $1 for no key update skip locked))
     returning order_id)"};
 

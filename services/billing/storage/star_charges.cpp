@@ -2,8 +2,11 @@
 
 #include "domain/quantity_proration.hpp"
 #include "storage/payments.hpp"
+#include "storage/renewals.hpp"
+#include "storage/subscriptions.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/events/stars_cancellation_wanted.hpp"
 #include "coursegate/events/stars_invoice_wanted.hpp"
 #include "coursegate/events/stars_refund_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -39,10 +42,23 @@ constexpr db::statement select_star_charges{"billing.star_charges", R"(
     where p.account_id = $1 and (s.paid_at >= $2 or s.returned_at >= $2)
     order by s.paid_at, s.charge_id offset $3 limit $4)"};
 
+// A second charge within a day is no renewal: the invoice was paid twice, which makes two subscriptions at Telegram.
 constexpr db::statement select_invoiced{"billing.find_invoiced_payment", R"(
-    select p.order_id, p.account_id, s.stars, not exists (select from telegram.v_star_payments f
-        where f.payment_id = p.payment_id and (f.paid_at, f.charge_id) < (s.paid_at, s.charge_id)) as is_first
-    from billing.payments p join telegram.v_star_payments s using (payment_id) where p.payment_id = $1 and s.charge_id = $2)"};
+    select p.order_id, p.account_id, p.saves_method, o.subscription_id, s.stars, s.paid_at, f.charge_id = $2 as is_first,
+      p.saves_method and s.paid_at > f.paid_at + interval '1 day' as is_renewal
+    from billing.payments p join billing.orders o using (order_id) join telegram.v_star_payments s using (payment_id),
+      lateral (select charge_id, paid_at from telegram.v_star_payments where payment_id = p.payment_id
+        order by paid_at, charge_id limit 1) f
+    where p.payment_id = $1 and s.charge_id = $2)"};
+
+constexpr db::statement select_renewing_charge{"billing.is_star_subscription_running",
+    "select from telegram.v_star_payments where charge_id = $1 and renewal_stopped_at is null"};
+
+constexpr db::statement select_cancelled_in_telegram{"billing.subscription_cancelled_in_telegram", R"(
+    select o.subscription_id from telegram.v_star_invoices i
+      join billing.payments p using (payment_id) join billing.orders o using (order_id)
+      join billing.subscriptions s using (subscription_id) join billing.payments used on used.payment_id = s.payment_id
+    where i.payment_id = $1 and i.cancelled_at is not null and used.order_id = o.order_id)"};
 
 constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R"(
     select p.account_id, p.object_id from telegram.v_star_payments s
@@ -80,9 +96,11 @@ std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::u
 
 void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& p)
 {
-    outbox::add(tx, "billing",
-        events::stars_invoice_wanted{
-            p.payment_id, bot, title_with_quantity(p.title, p.quantity), p.amount.parts});
+    events::stars_invoice_wanted e{
+        p.payment_id, bot, title_with_quantity(p.title, p.quantity), p.amount.parts};
+    if (p.saves_method)
+        e.is_subscription = true;
+    outbox::add(tx, "billing", e);
 }
 
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p)
@@ -94,6 +112,14 @@ std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_r
 void request_star_refund(db::transaction& tx, const std::string& charge_id, const base::uuid& request_key)
 {
     outbox::add(tx, "billing", events::stars_refund_wanted{charge_id, request_key});
+}
+
+bool request_star_cancellation(db::transaction& tx, const std::string& charge_id)
+{
+    if (tx.exec(select_renewing_charge, charge_id).empty())
+        return true;
+    outbox::add(tx, "billing", events::stars_cancellation_wanted{charge_id});
+    return false;
 }
 
 std::vector<star_charge> list_star_charges(
@@ -110,13 +136,22 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& e, const 
     const auto found = tx.exec(select_invoiced, e.payment_id, e.charge_id);
     if (found.empty())
         return; // the invoice is another installation's, or is not paid
-    if (db::get<bool>(found[0], "is_first"))
+    const auto r = found[0];
+    if (db::get<bool>(r, "is_first")) {
         schedule_payment_poll(tx, e.payment_id);
+        return;
+    }
+    untracked_payment charge{db::get<base::uuid>(r, "order_id"), db::get<base::uuid>(r, "account_id"),
+        e.charge_id, {db::get<std::int64_t>(r, "stars"), currency::stars},
+        db::get<base::time_point>(r, "paid_at")};
+    const bool is_renewal = db::get<bool>(r, "is_renewal");
+    if (db::get<bool>(r, "saves_method") && !is_renewal)
+        charge.saved_method = e.charge_id;
+    if (const auto subscription_id = db::get_optional<base::uuid>(r, "subscription_id");
+        subscription_id && is_renewal)
+        credit_provider_renewal(tx, *subscription_id, charge, because);
     else
-        credit_untracked_payment(tx,
-            {db::get<base::uuid>(found[0], "order_id"), db::get<base::uuid>(found[0], "account_id"),
-                e.charge_id, {db::get<std::int64_t>(found[0], "stars"), currency::stars}},
-            because);
+        credit_untracked_payment(tx, charge, because);
 }
 
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)
@@ -128,6 +163,8 @@ void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)
         about.refund_id = about.object_id;
         schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), about);
     }
+    for (const auto& r : tx.exec(select_cancelled_in_telegram, payment_id))
+        cancel_subscription(tx, db::get<base::uuid>(r, "subscription_id"), cancel_reason::buyer);
 }
 
 } // namespace coursegate::billing

@@ -44,15 +44,19 @@ struct star_charge
 // The charge that paid this payment. If an invoice was paid twice, the second charge gets its own payment.
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p);
 void request_star_refund(db::transaction& tx, const std::string& charge_id, const base::uuid& request_key);
+// Asks the bot to cancel the subscription that began with this charge. True: the bot has done so already.
+bool request_star_cancellation(db::transaction& tx, const std::string& charge_id);
 // An account's charges that were paid or refunded from `since` on, the oldest first, without the first `skip`.
 std::vector<star_charge> list_star_charges(
     db::transaction& tx, const base::uuid& account_id, base::time_point since, int skip, int limit);
 
 // ---- The bot's events ----
 
-// An invoice's first charge pays the invoice's payment. Each further charge is credited to the same order.
+// An invoice's first charge pays the invoice's payment. A further charge renews the invoice's subscription,
+// or else is credited to the same order. Idempotent.
 void record_star_charge(db::transaction& tx, const events::stars_paid& e, const events::cause& because);
-// Makes the payment and its refunds due, because the bot has an update on the invoice or on a refund.
+// Makes the payment and its refunds due, because the bot has an update on the invoice or on a refund. Cancels
+// the invoice's subscription if the buyer has done so in Telegram.
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id);
 
 } // namespace coursegate::billing

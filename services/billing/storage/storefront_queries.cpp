@@ -80,6 +80,11 @@ constexpr db::statement select_end{"billing.renewable_until",
     " where o.user_id = $1 and product_id = $2 and o.state = 'paid' and o.ends_at > now()"
     " and p.term in ('days', 'month', 'year')"};
 
+constexpr db::statement select_new_term_end{"billing.end_of_new_term", R"(
+    select billing.months_later(now(), case term when 'month' then 1 when 'year' then 12 end,
+      (select time_zone from accounts.v_notice_settings where user_id = $1)) as ends_at
+    from billing.products where product_id = $2)"};
+
 // Counts as billing.pay_order does.
 constexpr db::statement select_next_end{"billing.end_after_renewal", R"(
     select case when p.term = 'days' then o.ends_at + p.days * interval '1 day'
@@ -166,6 +171,13 @@ std::optional<base::time_point> renewable_term_end(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id)
 {
     return db::get_optional<base::time_point>(tx.exec(select_end, user_id, product_id)[0], "ends_at");
+}
+
+std::optional<base::time_point> end_of_new_term(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id)
+{
+    return db::get_optional<base::time_point>(
+        tx.exec(select_new_term_end, user_id, product_id).at(0), "ends_at");
 }
 
 std::optional<base::time_point> term_end_after_renewal(

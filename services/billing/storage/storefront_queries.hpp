@@ -69,5 +69,8 @@ std::optional<base::time_point> renewable_term_end(
 // When the term would end after that renewal.
 std::optional<base::time_point> term_end_after_renewal(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
+// The end of a month or a year of the product that begins now; nothing for a product with another term.
+std::optional<base::time_point> end_of_new_term(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
 
 } // namespace coursegate::billing

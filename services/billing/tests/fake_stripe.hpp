@@ -73,7 +73,8 @@ private:
         const auto handler = [this](
                                  http::request& r) -> async::task<http::response> { co_return respond(r); };
         std::vector<http::route> out;
-        for (const auto* path : {"/checkout/sessions", "/checkout/sessions/{id}", "/refunds", "/disputes"})
+        for (const auto* path :
+            {"/checkout/sessions", "/checkout/sessions/{id}", "/payment_intents", "/refunds", "/disputes"})
             for (const auto* method : {"GET", "POST"})
                 out.push_back({method, path, handler});
         return out;
@@ -102,6 +103,8 @@ private:
     json list_objects(const http::request& r) const
     {
         json out{{"data", json::array()}, {"has_more", false}};
+        if (r.path == "/payment_intents") // the sandbox has renewals
+            return out;
         const auto kind = r.path == "/refunds"    ? "refund"
                           : r.path == "/disputes" ? "dispute"
                                                   : "checkout.session";

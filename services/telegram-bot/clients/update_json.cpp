@@ -104,6 +104,7 @@ void read_message(update& out, const dom::element& m)
         if (has_field(m, name)) {
             out.kind = what;
             read_payment(out, get_object(m, name));
+            out.payment.paid_at = get_integer(m, "date");
         }
     if (!has_field(m, "from"))
         return; // a channel's own post
@@ -212,6 +213,15 @@ update parse_update_element(const dom::element& u)
         out.chat_id = out.from.id;
         read_payment(out, query);
     }
+    else if (has_field(u, "subscription")) { // a failed renewal shows as a charge that does not come
+        const auto change = get_object(u, "subscription");
+        if (get_string(change, "state") == "canceled" && has_field(change, "user")) {
+            out.kind = update_kind::subscription_cancelled;
+            read_sender(out, get_object(change, "user"));
+            out.chat_id = out.from.id;
+            out.payment.payload = get_string(change, "invoice_payload");
+        }
+    }
     return out;
 }
 
@@ -259,7 +269,7 @@ update parse_chat_status(const std::string& chat_response, const std::string& me
 std::string allowed_updates_json()
 {
     return R"(["message","channel_post","callback_query","my_chat_member","chat_member","chat_join_request",)"
-           R"("pre_checkout_query"])";
+           R"("pre_checkout_query","subscription"])";
 }
 
 } // namespace coursegate::telegram_bot

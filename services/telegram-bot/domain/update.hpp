@@ -23,7 +23,8 @@ struct payment
     std::string payload;  // of the invoice: billing's payment
     std::string currency; // "XTR": Stars
     std::int64_t amount = 0;
-    std::string charge_id; // Telegram's, once it is paid
+    std::string charge_id;    // Telegram's, once it is paid
+    std::int64_t paid_at = 0; // Unix time; a stored update may be a day old when we get it
 };
 
 // A channel or group, as an update describes it.
@@ -60,7 +61,8 @@ enum class update_kind
     checkout,       // a person wants to pay, and we must answer at once
     paid,
     refunded,
-    other, // nothing for us
+    subscription_cancelled, // by the payer, in Telegram's settings: `payment.payload`
+    other,                  // nothing for us
 };
 
 struct update

@@ -16,6 +16,10 @@ constexpr db::statement update_returned{"telegram.update_returned", R"(
     update star_payments set returned_at = now(), refusal = '' where charge_id = $1 and returned_at is null
     returning payment_id)"};
 
+constexpr db::statement update_cancelled_invoice{"telegram.cancel_star_subscription", R"(
+    update star_invoices set cancelled_at = now() where payment_id = $1 and cancelled_at is null
+      and exists (select from star_payments where payment_id = $1 and telegram_id = $2))"};
+
 } // namespace
 
 void add_star_payment(db::transaction& tx, const star_payment& p)
@@ -30,6 +34,12 @@ void record_star_refund(db::transaction& tx, const std::string& charge_id)
 {
     for (const auto& r : tx.exec(update_returned, charge_id))
         outbox::add(tx, "telegram-bot", events::stars_answered{db::get<base::uuid>(r, "payment_id")});
+}
+
+void record_payer_cancellation(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id)
+{
+    if (tx.exec(update_cancelled_invoice, payment_id, telegram_id).affected_rows() > 0)
+        outbox::add(tx, "telegram-bot", events::stars_answered{payment_id});
 }
 
 } // namespace coursegate::telegram_bot

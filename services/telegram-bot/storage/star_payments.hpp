@@ -26,4 +26,7 @@ void add_star_payment(db::transaction& tx, const star_payment& p);
 // Idempotent. An unknown charge is ignored.
 void record_star_refund(db::transaction& tx, const std::string& charge_id);
 
+// The payer has cancelled the invoice's subscription in Telegram. Idempotent. An unknown invoice is ignored.
+void record_payer_cancellation(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id);
+
 } // namespace coursegate::telegram_bot

@@ -7,6 +7,7 @@
 #include "handlers/buyer_pages/landing_page.hpp"
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
+#include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/buyer_pages/waitlist.hpp"
 #include "storage/payments.hpp"
 #include "storage/product_view_counts.hpp"
@@ -192,8 +193,11 @@ struct product_view
     std::optional<order> reservation;        // the visitor's unpaid order that holds seats
     std::optional<waitlist_status> waitlist; // set if the visitor may want more seats than are left
     std::optional<base::time_point>
-        renewal_start{}; // set if buying would renew: when the visitor's term ends
-    std::optional<site::request_error> amount_error; // of a product with a custom amount
+        renewal_start{};                    // set if buying would renew: when the visitor's term ends
+    std::optional<subscription> subscribed; // the visitor's, unless it is cancelled
+    std::vector<std::string> renewing_providers;
+    std::optional<base::time_point> first_term_end{}; // if the visitor subscribed now
+    std::optional<site::request_error> amount_error;  // of a product with a custom amount
 };
 
 bool can_view_drafts(const visitor& who, const product& p)
@@ -281,6 +285,15 @@ void load_custom_amount(
     v.payment_options = list_payment_options(tx, v.what.seller_id, v.what.prices, who, false);
 }
 
+void load_renewal_options(db::transaction& tx, product_view& v, const visitor& who)
+{
+    v.renewing_providers = list_renewing_providers(tx, v.what.seller_id);
+    v.first_term_end = v.renews_until ? v.renews_until : end_of_new_term(tx, who.user_id, v.what.product_id);
+    for (auto& s : list_buyer_subscriptions(tx, who.user_id))
+        if (s.product_id == v.what.product_id)
+            v.subscribed = std::move(s);
+}
+
 product_view load_product_view(
     db::transaction& tx, const base::uuid& product_id, const checkout_fields& entered, const visitor& who)
 {
@@ -318,6 +331,8 @@ product_view load_product_view(
     for (auto& price : out.what.prices) // from here on, the prices are those of all items
         price.parts *= out.quantity;
     out.renewal_start = renewable_term_end(tx, who.user_id, product_id);
+    if (out.what.term == term::month || out.what.term == term::year)
+        load_renewal_options(tx, out, who);
     const bool runs_out = out.what.places_left.has_value();
     if (runs_out && !who.user_id.is_nil())
         out.reservation = find_seat_reservation(tx, product_id, who.user_id);
@@ -367,6 +382,10 @@ std::string order_error_text(const site::page_translator& tr, order_error r)
         return tr.text(say("Too many invalid promo codes. Try again in an hour."));
     case order_error::too_many_orders:
         return tr.text(say("Too many new orders. Try again in an hour."));
+    case order_error::cannot_renew:
+        return tr.text(
+            say("This payment method cannot renew this purchase automatically. Select another one, or clear "
+                "“Renew automatically”."));
     case order_error::sold_out:
         return tr.text(say("Sorry, there are no longer enough seats available."));
     case order_error::held_too_long:
@@ -394,6 +413,23 @@ std::string pay_button_label(const site::page_translator& tr, const payment_opti
         {{"price", format_money(w.price, tr.language())}});
 }
 
+// The amount and the date of the next payment; empty if this option cannot renew. A promo code lowers the first
+// payment only.
+std::string renewal_terms_text(
+    const site::page_translator& tr, const product_view& v, const payment_option& w)
+{
+    const auto regular = std::ranges::find(v.what.prices, w.price.currency, &money::currency);
+    if (std::ranges::count(v.renewing_providers, w.provider) == 0 || regular == v.what.prices.end() ||
+        !can_renew(w.provider, to_string(v.what.term), *regular, w.price))
+        return {};
+    const base::time_point next = w.price.currency == currency::stars
+                                      ? tr.now() + star_period
+                                      : v.first_term_end.value() - charge_lead_time;
+    return tr.text(say("With automatic renewal: {price}, next payment on {day}."),
+        {{"price", format_recurring_price(tr, *regular, to_string(v.what.term))},
+            {"day", tr.format_day(next)}});
+}
+
 nlohmann::json payment_options_json(
     const site::page_translator& tr, const product_view& v, checkout_fields entered)
 {
@@ -404,7 +440,7 @@ nlohmann::json payment_options_json(
             {{"key", w.form_key()}, {"price", format_price(tr, w.price)}, {"is_free", w.price.parts == 0},
                 {"take", tr.text(v.limit.is_free_seat || v.what.happens_at ? say("Reserve a seat")
                                                                            : say("Get it for free"))},
-                {"button", pay_button_label(tr, w)},
+                {"button", pay_button_label(tr, w)}, {"renewal_terms", renewal_terms_text(tr, v, w)},
                 {"sign_in", "/login?next=" + base::percent_encode(checkout_path(v.what.product_id, entered))},
                 {"how", w.provider.empty() ? std::string()
                                            : payment_method_label(tr, w.provider, v.in_test_mode)}});
@@ -522,6 +558,14 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["asks_name"] = v.what.happens_at && who.first_name.empty() && who.last_name.empty();
     data["full_name"] = entered.full_name.value_or("");
     data["wants_offers"] = entered.wants_offers;
+    const auto can_renew_by = [&](const payment_option& w) { return !renewal_terms_text(tr, v, w).empty(); };
+    if (std::ranges::any_of(v.payment_options, can_renew_by))
+        data["renewal"] = {{"consent", renewal_consent_text(tr)}, {"is_ticked", entered.wants_renewal}};
+    if (v.subscribed)
+    { // a subscriber whose payment has failed may buy again, which replaces the subscription
+        data["subscription"] = subscription_json(tr, *v.subscribed);
+        data["is_had"] = v.is_owned || !v.subscribed->unpaid_order_id;
+    }
     if (v.refusal && !v.is_owned) // else the page says so anyway
         data[is_promo_code_error(*v.refusal) ? "code_error" : "error"] = order_error_text(tr, *v.refusal);
     data["path"] = path_of_product(v.what.product_id);
@@ -532,7 +576,8 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
                                                   !v.items.empty() && !v.items.front().note.empty());
     data["may_go_on"] = !may_have_it && !v.payment_options.empty() &&
                         is_option_selected(v.payment_options.front(), entered) && !v.refusal &&
-                        !v.renewal_start && !v.gain.is_mostly_owned() && entered.error.empty();
+                        !v.renewal_start && !v.gain.is_mostly_owned() && entered.error.empty() &&
+                        !data.contains("renewal");
     data["needs_email"] =
         !v.payment_options.empty() && provider_needs_email(v.payment_options.front().provider);
     data["asks_email"] = !entered.payment_option_key.empty() && email.empty();

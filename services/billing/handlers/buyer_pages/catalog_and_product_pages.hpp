@@ -39,6 +39,7 @@ struct checkout_fields
     std::int64_t lesson_id = 0;           // that the buyer came from; 0: none
     std::string payment_option_key{};     // a payment_option key, chosen before signing in
     bool wants_offers = false;
+    bool wants_renewal = false;
     int quantity = 1;
     std::string came_by{};  // the ?from= tag
     std::string amount{};   // as entered; only a product with a custom amount reads it

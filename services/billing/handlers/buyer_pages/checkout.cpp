@@ -7,6 +7,7 @@
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/other_currency_options.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
+#include "handlers/buyer_pages/subscriptions.hpp"
 #include "storage/landing_page_content.hpp"
 #include "storage/order_sql_helpers.hpp"
 #include "storage/orders.hpp"
@@ -71,6 +72,13 @@ void save_attendee_name(db::transaction& tx, const visitor& who, const std::stri
         throw validation_error("full_name", texts::say("Enter your name."));
 }
 
+// Whether the buyer could have chosen automatic renewal for this order.
+bool can_order_renew(db::transaction& tx, const order& o, const std::string& method)
+{
+    return can_renew(method, o.term, o.full_price, o.total) &&
+           std::ranges::count(list_renewing_providers(tx, o.seller_id), method) > 0;
+}
+
 // Runs no query: in a rush most buyers get this page, and the product's page takes a dozen queries.
 http::response sold_out_page(const context& ctx, const visitor& who, const base::uuid& product_id,
     const std::string& title, const checkout_fields& entered)
@@ -133,6 +141,8 @@ std::string_view error_code_of(order_error r)
         return "too_many_pieces";
     case order_error::sold_out:
         return "sold_out";
+    case order_error::cannot_renew:
+        return "cannot_renew";
     case order_error::held_too_long:
         return "held_too_long";
     default:
@@ -157,6 +167,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     entered.email = f.text_or("email", "");
     entered.code = f.text_or("code", "");
     entered.wants_offers = f.text_or("wants_offers", "") == "on";
+    entered.wants_renewal = f.text_or("renews", "") == "on";
     entered.full_name = f.text_if_sent("full_name");
     entered.lesson_id = site::validate_number(
         f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
@@ -174,8 +185,9 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         co_return redirect_to_sign_in_setup(checkout_path(product_id, entered));
 
     const auto chosen = payment_option::from_form_key(*option);
-    const auto order_id =
-        derive_order_id(who, once, *option + "\n" + title_with_quantity(entered.code, entered.quantity));
+    const auto order_id = derive_order_id(who, once,
+        *option + (entered.wants_renewal ? " renews\n" : "\n") +
+            title_with_quantity(entered.code, entered.quantity));
     entered.refusal = co_await begin_promo_attempt(ctx, who, entered.code);
     if (entered.refusal)
         co_return co_await render_product_page(ctx, who, product_id, entered);
@@ -188,6 +200,8 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         auto params = build_order_input(who, product_id, entered, chosen);
         params.order_id = order_id;
         params.network = buyer_network(ctx, request);
+        if (entered.wants_renewal)
+            params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
         placed = place_order(tx, params);
         if (placed.refusal)
             return;
@@ -280,16 +294,24 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     const auto opens = body.optional_text("opens");
     if (opens && !parse_unlock_mode(*opens))
         throw site::invalid("opens", "Must be one of no_videos, at_once, by_passing, mixed.");
+    const bool renews = body.optional_flag("renews").value_or(false);
     body.reject_unread_fields();
+    if (renews) {
+        params.payment_method = method;
+        params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
+    }
     const auto once = request.headers.get("Idempotency-Key");
-    params.order_id =
-        once ? derive_order_id(who, *once, title_with_quantity(method, params.quantity)) : base::new_uuid();
+    params.order_id = once ? derive_order_id(who, *once,
+                                 title_with_quantity(method + (renews ? " renews" : ""), params.quantity))
+                           : base::new_uuid();
     params.user_id = who.user_id;
     params.email = who.email;
     params.currency = *in;
 
+    bool is_renewable = false;
     auto place = [&](db::transaction& tx) {
         auto out = place_order(tx, params);
+        is_renewable = !out.refusal && (renews || can_order_renew(tx, out.order, method));
         if (!out.refusal && opens &&
             *opens != to_string(out.order.opens)) // the rollback takes the order back
             throw site::request_error(site::error_kind::conflict, "opening_changed",
@@ -311,6 +333,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
         {"state", std::string(to_string(placed.order.state))}, {"quantity", placed.order.quantity},
+        {"can_renew", is_renewable},
         {"how_it_opens", unlock_mode_text(site::page_translator(ctx.pages, who), placed.order.opens)},
         {"held_until", placed.order.holds_places && placed.order.state == order_state::open
                            ? nlohmann::json(base::to_iso8601(placed.order.expires_at))

@@ -7,6 +7,7 @@
 #include "handlers/buyer_pages/other_currency_options.hpp"
 #include "handlers/buyer_pages/paid_order_sections.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
+#include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/buyer_pages/waitlist.hpp"
 #include "storage/cross_author_privacy_checks.hpp"
 #include "storage/payments.hpp"
@@ -64,6 +65,14 @@ struct purchase_view
     std::optional<missing_enrolment> to_enrol;
     std::vector<waitlist_entry> waitlist_entries; // for the same product
     std::vector<std::string> in_test_mode;        // providers; read for staff only
+    std::optional<subscription> subscribed;       // that the order belongs to
+    std::vector<std::string> renewing_providers;  // read for an open order with the buyer's consent
+
+    // The order of a renewal stays open for its whole period, unless the subscription ends.
+    base::time_point due_by() const
+    {
+        return subscribed ? subscribed->grace_ends_at.value_or(order.expires_at) : order.expires_at;
+    }
 
     bool has_open_amount() const { return what && what->has_open_amount; }
     purchase_status current_status() const
@@ -86,7 +95,7 @@ struct purchase_view
     // The provider has taken unusually long to return its payment page.
     bool is_provider_slow() const
     {
-        return current_status() == purchase_status::preparing &&
+        return current_status() == purchase_status::preparing && !payments.front().is_automatic &&
                base::now() - payments.front().created_at > std::chrono::seconds(10);
     }
 };
@@ -117,6 +126,10 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
         out.to_enrol = find_missing_enrolment(tx, order_id);
     if (out.order.state == order_state::open)
         out.waitlist_entries = list_waitlist_entries(tx, who.user_id, out.order.product_id);
+    if (out.order.subscription_id)
+        out.subscribed = find_subscription(tx, *out.order.subscription_id);
+    if (out.order.state == order_state::open && out.order.has_renewal_consent)
+        out.renewing_providers = list_renewing_providers(tx, out.order.seller_id);
     out.sold_by = find_seller(tx, out.order.seller_id);
     if (out.order.state != order_state::open && out.order.state != order_state::paid)
         out.is_owned = is_already_owned(tx, order_id);
@@ -142,6 +155,10 @@ std::string_view payment_failure_text(std::string_view detail)
         {"invalid_card_number", say("The card number is incorrect.")},
         {"payment_method_limit_exceeded", say("The card has reached its daily limit.")},
         {"expired_on_confirmation", say("The payment session expired.")},
+        {"expired_card", say("The card has expired.")},
+        {"authentication_required", say("The payment was not confirmed with your bank.")},
+        {"renewal_unavailable",
+            say("This payment method cannot renew automatically. You can pay for one period.")},
         {"expired", say("The payment session expired.")},
     });
     const auto found =
@@ -211,7 +228,7 @@ status_message purchase_status_message(
     const site::page_translator& tr, const purchase_view& v, purchase_status stage)
 {
     const auto left = format_money(v.left, tr.language());
-    const auto by = tr.format_event_time(v.order.expires_at);
+    const auto by = tr.format_event_time(v.due_by());
     const auto until = [&](std::string_view without_seats) {
         return tr.text(
             v.order.holds_places ? say("Your seat is reserved until {by}.") : without_seats, {{"by", by}});
@@ -220,6 +237,9 @@ status_message purchase_status_message(
     case purchase_status::needs_payment_method:
         return {tr.text(say("Ready for payment")), until(say("Payment is due by {by}."))};
     case purchase_status::preparing:
+        if (v.payments.front().is_automatic)
+            return {tr.text(say("Renewing your subscription")),
+                tr.text(say("Your payment of {amount} is being processed."), {{"amount", left}})};
         return {tr.text(say("One moment…")),
             tr.text(
                 v.is_provider_slow()
@@ -246,9 +266,10 @@ status_message purchase_status_message(
                         ? say("If you have just paid, this page will update in a few seconds.")
                         : say("Already paid? Your purchase will appear here in a few seconds."))};
     case purchase_status::payment_failed:
-        return {tr.text(say("Payment failed")), tr.text(payment_failure_text(v.payments.front().detail)) +
-                                                    " " + tr.text(say("You have not been charged.")) +
-                                                    (v.order.holds_places ? " " + until({}) : "")};
+        return {tr.text(say("Payment failed")),
+            tr.text(payment_failure_text(v.payments.front().detail)) + " " +
+                tr.text(say("You have not been charged.")) +
+                (v.order.holds_places || v.subscribed ? " " + until(say("Payment is due by {by}.")) : "")};
     case purchase_status::partially_paid:
         return {tr.text(say("{amount} still due"), {{"amount", left}}),
             tr.text(say("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
@@ -263,6 +284,9 @@ status_message purchase_status_message(
                                               : say("Payment successful")),
             access_instructions(tr, v)};
     case purchase_status::access_expired:
+        if (v.subscribed && !v.subscribed->is_cancelled())
+            return {tr.text(say("Paid")), tr.text(say("This order paid for access until {day}."),
+                                              {{"day", tr.format_last_day(*v.order.ends_at)}})};
         return {tr.text(say("Your access has expired")),
             tr.text(say("You had access until {day}."), {{"day", tr.format_last_day(*v.order.ends_at)}})};
     case purchase_status::already_owned:
@@ -302,10 +326,13 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
     for (const auto& method : options)
         out.push_back({{"way", method}, {"how", payment_method_label(tr, method, v.in_test_mode)},
             {"sum", format_money(v.left, tr.language())}});
-    for (const auto& other : v.in_other_currencies)
-        out.push_back({{"way", other.option.form_key()},
-            {"how", payment_method_label(tr, other.option.provider, v.in_test_mode)},
+    for (const auto& other : v.in_other_currencies) {
+        auto how = payment_method_label(tr, other.option.provider, v.in_test_mode);
+        if (v.order.has_renewal_consent) // the buyer has agreed to no price in this currency
+            how = tr.text(say("{method}. One payment, without automatic renewal."), {{"method", how}});
+        out.push_back({{"way", other.option.form_key()}, {"how", how},
             {"sum", format_money(other.option.price, tr.language())}});
+    }
     return out;
 }
 
@@ -326,6 +353,27 @@ std::string reorder_path(const order& o)
     return checkout_path(o.product_id, entered);
 }
 
+// Says whether the purchase renews, wherever the buyer has agreed to that.
+void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, const purchase_view& v)
+{
+    const bool is_open = v.order.state == order_state::open;
+    const auto renews = [&](const std::string& method) {
+        return std::ranges::count(v.renewing_providers, method) > 0;
+    };
+    if (v.subscribed) {
+        data["subscription"] = subscription_json(tr, *v.subscribed);
+        data["subscription"]["shows_status"] = !is_open;
+    }
+    if (const auto method = std::ranges::find_if(v.payment_methods, renews);
+        method != v.payment_methods.end())
+        data["renewal_note"] =
+            tr.text(say("{method}: your payment method will be saved, and charged {price} until you cancel."),
+                {{"method", payment_method_label(tr, *method)},
+                    {"price", format_recurring_price(tr, v.order.full_price, v.order.term)}});
+    else if (v.order.has_renewal_consent && !v.subscribed && (is_open || v.order.state == order_state::paid))
+        data["renewal_note"] = tr.text(say("This purchase does not renew automatically."));
+}
+
 nlohmann::json purchase_page_data(const site::page_translator& tr, const purchase_view& v, bool leads_on)
 {
     const auto stage = v.current_status();
@@ -342,12 +390,14 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         data["pay_url"] = p.pay_url;
         data["has_pay_lines"] = !p.pay_text.empty();
         data["pay_lines"] = non_empty_lines(p.pay_text);
-        data["by"] = tr.format_event_time(v.order.expires_at);
+        data["by"] = tr.format_event_time(v.due_by());
         data["holds_places"] = v.order.holds_places;
         data["leads_on"] = leads_on && !p.pay_url.empty();
     }
     // A buyer who has chosen a payment method may still switch to another.
-    const bool can_change = stage == purchase_status::awaiting_payment || v.is_provider_slow();
+    const bool can_change =
+        (stage == purchase_status::awaiting_payment && !v.payments.front().is_automatic) ||
+        v.is_provider_slow();
     const bool can_pay = stage == purchase_status::needs_payment_method ||
                          stage == purchase_status::payment_failed || stage == purchase_status::partially_paid;
     auto options = can_pay || can_change ? payment_buttons_json(tr, v) : nlohmann::json::array();
@@ -380,8 +430,9 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     const bool is_past = stage == purchase_status::access_expired ||
                          stage == purchase_status::order_expired || stage == purchase_status::cancelled ||
                          stage == purchase_status::refunded;
-    if (is_past && !v.is_owned && v.what && v.what->is_purchasable() && !v.what->is_restricted &&
-        !v.has_open_amount())
+    const bool is_renewing = v.subscribed && !v.subscribed->is_cancelled();
+    if (is_past && !is_renewing && !v.is_owned && v.what && v.what->is_purchasable() &&
+        !v.what->is_restricted && !v.has_open_amount())
         data["again"] = reorder_path(v.order);
     data["wants_again"] = stage == purchase_status::access_expired || stage == purchase_status::order_expired;
     if (v.order.ends_at && stage == purchase_status::active)
@@ -396,6 +447,7 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     data["has_receipt"] = v.order.paid_at.has_value() && v.order.total.parts > 0;
     data["seller"] = v.sold_by ? v.sold_by->name : std::string();
     add_paid_order_data(data, tr, v.after);
+    add_renewal_data(data, tr, v);
     if (!v.waitlist_entries.empty() && v.waitlist_entries.front().order_id == v.order.order_id)
         add_waitlist_offer(data, tr, v.order, stage == purchase_status::needs_payment_method);
     return data;
@@ -411,7 +463,7 @@ std::string order_status_label(const site::page_translator& tr, const order& o)
             return format_refunded_items(tr, o);
         if (!o.ends_at)
             return tr.text(say("Lifetime access"));
-        return *o.ends_at > tr.now()
+        return *o.ends_at > tr.now() || o.subscription_id
                    ? tr.text(say("until {day}"), {{"day", tr.format_last_day(*o.ends_at)}})
                    : tr.text(say("access expired on {day}"), {{"day", tr.format_last_day(*o.ends_at)}});
     case order_state::expired:
@@ -504,7 +556,9 @@ async::task<http::response> purchases_page(const context& ctx, http::request& re
 {
     std::set<base::uuid> to_renew;
     std::vector<waitlist_entry> entries;
+    std::vector<subscription> subscriptions;
     auto body = [&](db::transaction& tx) {
+        subscriptions = list_buyer_subscriptions(tx, who.user_id);
         entries = list_waitlist_entries(tx, who.user_id);
         to_renew = renewable_products(tx, who.user_id);
         return list_buyer_orders(tx, who.user_id);
@@ -513,8 +567,15 @@ async::task<http::response> purchases_page(const context& ctx, http::request& re
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"purchases", nlohmann::json::array()}, {"unpaid", nlohmann::json::array()}};
+    for (const auto& s : subscriptions) {
+        data["subscriptions"].push_back(subscription_json(tr, s));
+        to_renew.erase(s.product_id);
+    }
+    data["has_subscriptions"] = !subscriptions.empty();
     bool is_first = true; // among the open orders
     for (const auto& o : all) {
+        if (o.state == order_state::open && o.is_renewal()) // its subscription shows it
+            continue;
         const bool is_unpaid = o.state == order_state::expired || o.state == order_state::cancelled;
         // Only a product's newest purchase offers renewal, because that purchase decides when access ends.
         const bool can_renew = o.state == order_state::paid && to_renew.erase(o.product_id) > 0;

@@ -4,6 +4,7 @@
 #include "handlers/buyer_pages/order_pages.hpp"
 #include "handlers/buyer_pages/paid_order_sections.hpp"
 #include "handlers/buyer_pages/receipt_pdf.hpp"
+#include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/buyer_pages/waitlist.hpp"
 #include "handlers/context.hpp"
 
@@ -27,8 +28,9 @@ std::vector<site::inner_route> buyer_routes(const context& ctx)
         {"GET", "/purchases/{order}/receipt", by(download_receipt)},
         {"POST", "/v1/me/purchases", by(buy_product_route)},
     };
-    for (auto& route : waitlist_routes(ctx))
-        out.push_back(std::move(route));
+    for (auto* const table : {waitlist_routes, subscription_routes})
+        for (auto& route : table(ctx))
+            out.push_back(std::move(route));
     return out;
 }
 

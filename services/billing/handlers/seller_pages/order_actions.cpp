@@ -9,6 +9,7 @@
 #include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
 #include "storage/returned_item_refunds.hpp"
+#include "storage/subscriptions.hpp"
 
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -202,6 +203,19 @@ async::task<http::response> handle_dispute(const context& ctx, http::request& re
     };
     const refund_fields entered{amount, note, what == "open" ? "dispute" : ""};
     co_return co_await apply_order_action(ctx, request, who, call, change, entered);
+}
+
+async::task<http::response> handle_cancel_subscription(
+    const context& ctx, http::request& request, const visitor& who)
+{
+    auto f = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, f);
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    const order_change change = [&](db::transaction& tx, const order& o) {
+        cancel_subscription_as_seller(tx, by, o.subscription_id.value_or(o.order_id));
+    };
+    co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
 }
 
 } // namespace coursegate::billing

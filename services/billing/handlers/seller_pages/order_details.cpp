@@ -2,9 +2,11 @@
 
 #include "domain/quantity_proration.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
+#include "handlers/buyer_pages/subscriptions.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "handlers/seller_pages/sales_report.hpp"
+#include "handlers/seller_pages/subscription_list.hpp"
 #include "storage/disputes.hpp"
 #include "storage/duplicate_purchases.hpp"
 #include "storage/missing_receipts.hpp"
@@ -40,6 +42,7 @@ struct order_details
     std::vector<duplicate_purchase> duplicates;
     std::vector<final_receipt> prepayments;
     std::vector<fiscal_receipt> missing_receipts;
+    std::optional<subscription> subscribed; // that the order belongs to
     bool is_buyer_deleted = false;
     std::optional<missing_enrolment> to_enrol;
     bool is_self_employed = false; // the seller
@@ -74,6 +77,8 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     out.refunds = list_order_refunds(tx, order_id);
     out.disputes = list_order_disputes(tx, order_id);
     out.duplicates = find_duplicate_purchases(tx, out.order.seller_id, order_id);
+    if (out.order.subscription_id)
+        out.subscribed = find_subscription(tx, *out.order.subscription_id);
     out.missing = amount_due(tx, out.order);
     out.to_enrol = find_missing_enrolment(tx, order_id);
     out.is_buyer_deleted = is_buyer_deleted(tx, out.order.user_id);
@@ -323,7 +328,10 @@ async::task<http::response> render_order_page(
     data["total"] = o.is_given ? std::string() : format_price(presenter, o.total);
     if (o.full_price.parts != o.total.parts && !o.is_given)
         data["full_price"] = presenter.money_text(o.full_price);
-    if (o.ends_at)
+    if (const auto& s = w.subscribed)
+        data["subscription"] = {{"price", format_recurring_price(presenter, s->amount, s->term)},
+            {"status", subscription_label(presenter, *s)}, {"may_end", w.may_refund && !s->is_cancelled()}};
+    if (o.ends_at && o.paid_at)
         data["ends"] = presenter.format_expiry(*o.ends_at);
     data["how_it_opens"] = unlock_mode_text(presenter, o.opens);
     if (w.to_enrol)
@@ -342,7 +350,8 @@ async::task<http::response> render_order_page(
     data["awaited"] = presenter.pending_transfers_json(w);
     data["stuck"] = presenter.stuck_refunds_json(w);
     data["disputes"] = presenter.disputes_json(w);
-    data["may_cancel"] = o.state == order_state::open && (w.may_refund || w.missing == o.total);
+    data["may_cancel"] =
+        o.state == order_state::open && !o.is_renewal() && (w.may_refund || w.missing == o.total);
     data["waits"] = std::ranges::any_of(w.refunds, // the page waits for the provider's response
         [](const refund& r) { return r.state == refund_state::decided || r.state == refund_state::sent; });
     if (o.state == order_state::open && w.missing.parts > 0 && w.missing.parts < o.total.parts)

@@ -19,6 +19,7 @@ constexpr std::string_view owner_only_tab = "/money"; // keys and payouts
 constexpr auto sales_tabs = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"", say("Overview")},
     {"/orders", say("Orders")},
+    {"/subscriptions", say("Subscriptions")},
     {"/products", say("Products")},
     {"/codes", say("Promo codes")},
     {owner_only_tab, say("Payments")},

@@ -361,6 +361,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         data["saved"] = product_card_json(tr, *f.saved, f.parts, who);
         data["saved"]["product_id"] = base::to_string(product_id);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
+        data["saved"]["may_renew"] = f.saved->term == term::month || f.saved->term == term::year;
         data["saved"]["how_it_opens"] = unlock_mode_text(tr, f.saved->opens);
         for (const auto& m : f.saved->prices)
             data["saved"]["understood"].push_back(tr.money_text(m));

@@ -1,4 +1,5 @@
 #include "domain/input_checks.hpp"
+#include "domain/renewal_decision.hpp"
 #include "handlers/buyer_pages/product_display.hpp"
 #include "handlers/seller_pages/page_handlers.hpp"
 #include "handlers/seller_pages/page_helpers.hpp"
@@ -95,6 +96,7 @@ struct account_fields
 {
     std::map<std::string, std::string> settings{};
     std::vector<std::string> currencies{};
+    bool offers_renewal = false;
 };
 
 std::optional<seller_account> find_account_by_provider(
@@ -186,6 +188,13 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
             data["currencies"].push_back(
                 {{"in", key}, {"name", tr.currency_name(c)}, {"ticked", is_checked}});
     }
+    if (provider_can_renew(name)) {
+        const bool needs_approval = name == "yookassa";
+        data["renewal"] = {{"ticked", sent ? sent->offers_renewal
+                                      : a  ? a->renewal == "on"
+                                           : !needs_approval},
+            {"needs_approval", needs_approval}, {"is_rejected", a && a->renewal == "rejected"}};
+    }
     data["several"] = data["currencies"].size() > 1;
     co_return render_sales_page(ctx, who, "sales_provider", data);
 }
@@ -219,6 +228,7 @@ async::task<http::response> save_provider_form(const context& ctx, http::request
     params.secret = base::secret(std::string(base::trimmed(f.text_or("secret", ""))));
     if (!provider_form_of(name).webhook_secret.empty())
         params.webhook_secret = base::secret(std::string(base::trimmed(f.text_or("notice_secret", ""))));
+    params.offers_renewal = entered.offers_renewal = f.text_or("offers_renewal", "") == "on";
     entered.currencies = f.checked_boxes("in-");
     for (const auto& in : entered.currencies)
         if (const auto c = parse_currency(in))

@@ -36,6 +36,8 @@ std::vector<site::inner_route> seller_routes(const context& ctx)
         {"POST", "/admin/sales/orders/{id}/arrived", by(handle_confirm_bank_transfer)},
         {"POST", "/admin/sales/orders/{id}/returned", by(handle_resolve_stuck_refund)},
         {"POST", "/admin/sales/orders/{id}/dispute", by(handle_dispute)},
+        {"POST", "/admin/sales/orders/{id}/cancel-subscription", by(handle_cancel_subscription)},
+        {"GET", "/admin/sales/subscriptions", by(subscriptions_page)},
         {"GET", "/admin/sales/money", by(payment_methods_page)},
         {"GET", "/admin/sales/money/{provider}", by(provider_settings_page)},
         {"POST", "/admin/sales/money/{provider}", by(save_provider_form)},

@@ -48,6 +48,11 @@ create table orders (
     is_test boolean not null default false, -- paid with test money, or last sent to a test account
     mailbox_id uuid, -- the buyer's at the time, so that a change of address resets no limit; null: erased
     network text, -- an HMAC, kept for a day if the order holds seats; null: unknown
+    renewal_consent text, -- the terms of automatic renewal to which the buyer agreed; null: none
+    -- Set when a subscription begins with this order, or creates it. The dates of a later period are set in advance.
+    subscription_id uuid,
+    period int,
+    grace_until timestamptz, -- access lasts beyond ends_at, while the next period's payment is awaited
     check (holds_use <= (code_id is not null)),
     constraint orders_returned_check check (returned between 0 and quantity)
 );
@@ -69,6 +74,7 @@ create index orders_with_places on orders (product_id) include (user_id, state, 
     where state in ('open', 'paid') and not has_left_place;
 create index orders_to_leave_place on orders (ends_at)
     where state = 'paid' and ends_at is not null and not has_left_place;
+create unique index orders_by_period on orders (subscription_id, period) where subscription_id is not null;
 create index orders_by_source on orders (seller_id, came_by) where came_by <> '';
 
 create table entitlements (
@@ -110,7 +116,8 @@ create view v_entitlements as
 -- Purchased goods by buyer. A refund removes the row.
 -- The buyer has `quantity - returned` items, at least one: refunding the last item removes the row.
 create view v_bought_goods as
-    select o.order_id, o.user_id, g.item_id, g.course_id, o.begins_at as since, o.ends_at as until, o.quantity, o.returned
+    select o.order_id, o.user_id, g.item_id, g.course_id, o.begins_at as since,
+        coalesce(o.grace_until, o.ends_at) as until, o.quantity, o.returned
     from orders o join order_goods g using (order_id) where o.state = 'paid';
 
 -- Whether the item, until `wanted_until` (null: forever), would give the buyer nothing. Goods with a term are owned as
@@ -140,13 +147,14 @@ create function is_repeat_purchase(newer orders, older orders) returns boolean l
     select newer.contents = older.contents
         or newer.product_id = older.product_id and newer.contents @> older.contents $$;
 
--- An order keeps the unlock mode that its product had when the order was placed.
+-- An order keeps the unlock mode that its product had when the order was placed. A renewal brings its own.
 create function copy_unlock_mode() returns trigger language plpgsql as $$
 begin
     select opens, by_passing_in into new.opens, new.by_passing_in from billing.product_unlock_mode(new.product_id);
     return new;
 end $$;
-create trigger copy_unlock_mode before insert on orders for each row execute function copy_unlock_mode();
+create trigger copy_unlock_mode before insert on orders for each row when (new.period is null)
+    execute function copy_unlock_mode();
 
 -- Each seller has their own sequence of order numbers. A seller's new orders wait for each other from here to their
 -- COMMIT, so that no number is skipped.

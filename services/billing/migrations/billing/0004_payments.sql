@@ -40,6 +40,8 @@ create table provider_accounts (
     -- These two are what the provider reports when the keys are saved, and at each reconciliation.
     is_test boolean not null default false,
     issues_receipts boolean not null default false,
+    -- Whether buyers are offered automatic renewal. `rejected`: the provider has refused to save a payment method.
+    renewal text not null default 'off' check (renewal in ('off', 'on', 'rejected')),
     unique (seller_id, provider)
 );
 
@@ -79,6 +81,8 @@ create table payments (
     chosen_at timestamptz, -- when the buyer chose this payment again; null: never
     is_prepayment boolean not null default false, -- as stated on the payment's receipt
     is_test boolean not null default false, -- stays when the account gets other keys
+    saves_method boolean not null default false, -- asks the provider for a token that pays the renewals
+    charged_method text, -- the token that this payment charges; empty: forgotten since; null: the buyer pays
     unique (account_id, object_id) -- credited once
 );
 create index payments_by_order on payments (order_id);
@@ -304,3 +308,36 @@ create view v_return_terms as
         from seller_terms s where s.seller_id = o.seller_id
         order by case when s.since <= o.created_at then s.since end desc nulls last, s.since limit 1) t on true
     where o.state = 'paid';
+
+-- The provider's token for charging the payer again. For Stars it is the first charge of a subscription at Telegram.
+-- A row is deleted once the provider has forgotten the token.
+create table saved_methods (
+    payment_id uuid primary key references payments, -- the payment that saved it
+    token text not null,
+    release_at timestamptz, -- the next attempt to revoke it at the provider; null: a subscription uses it
+    release_attempts int not null default 0
+);
+create index saved_methods_to_release on saved_methods (release_at) where release_at is not null;
+
+-- Automatic renewal. The first order has the buyer, the product, the price and the wording of the agreement.
+create table subscriptions (
+    subscription_id uuid primary key references orders on delete cascade, -- the first order
+    payment_id uuid not null references payments on delete cascade, -- whose saved method pays the renewals
+    state text not null default 'active' check (state in ('active', 'past_due', 'cancelled')),
+    period int not null default 1, -- the last one that was paid
+    paid_until timestamptz not null, -- the end of the term that `renews_at` was planned for
+    renews_at timestamptz not null, -- when billing or Telegram charges next
+    is_reminded boolean not null default false, -- of that charge
+    -- Grace is counted in steps of a day rather than by a deadline, so that an outage uses none of it.
+    grace_days_left int not null default 0,
+    retry_at timestamptz, -- the next such step
+    due_at timestamptz, -- when domain/renewal_decision.hpp is asked next
+    created_at timestamptz not null default now(),
+    cancelled_at timestamptz,
+    cancel_reason text check (cancel_reason in
+        ('buyer', 'seller', 'refund', 'dispute', 'erasure', 'goods_ended', 'replaced', 'payment_failed', 'method_revoked')),
+    lost_cancel_reason text, -- of a cancellation that billing has yet to carry out; see cancel_after_restore()
+    lost_period int not null default 0, -- a payment for a period up to this one came before that cancellation
+    check ((state = 'cancelled') = (cancel_reason is not null))
+);
+create index subscriptions_due on subscriptions (due_at) where due_at is not null;

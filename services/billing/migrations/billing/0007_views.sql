@@ -4,12 +4,13 @@
 -- nobody asked for them.
 create view v_personal_data as
     select user_id, jsonb_build_object('order', number, 'title', title, 'state', o.state, 'total', total, 'currency', currency,
-        'email', email, 'ordered_at', created_at, 'paid_at', paid_at)
+        'email', email, 'ordered_at', o.created_at, 'paid_at', paid_at)
         || jsonb_strip_nulls(jsonb_build_object('came_from_lesson', came_from_lesson, 'refund_asked_at', r.asked_at,
             'refund_reason', r.reason, 'refund_answer', r.answer, 'quantity', nullif(quantity, 1),
-            'returned', nullif(returned, 0), 'came_by', nullif(came_by, ''))) as data,
+            'returned', nullif(returned, 0), 'came_by', nullif(came_by, ''), 'renewal_terms', renewal_consent,
+            'subscription', s.state, 'subscription_cancelled_at', s.cancelled_at)) as data,
         case when given_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
-    from orders o left join refund_requests r using (order_id)
+    from orders o left join refund_requests r using (order_id) left join subscriptions s on s.subscription_id = o.order_id
     union all
     select user_id, jsonb_build_object('waits_for', p.title, 'quantity', quantity, 'joined_at', joined_at,
         'came_by', came_by, 'lapsed_offers', lapses), null

@@ -57,6 +57,7 @@ create view v_search_results (kind, courses, title, path, note, user_id, detail,
 
 create view v_staff_pages as
     select '/admin/sales/orders' as path, 'Orders' as page_name
+    union all select '/admin/sales/subscriptions', 'Subscriptions' as page_name
     union all select '/admin/sales/products', 'Products' as page_name
     union all select '/admin/sales/codes', 'Promo codes' as page_name
     union all select '/admin/sales/money', 'Payment methods' as page_name

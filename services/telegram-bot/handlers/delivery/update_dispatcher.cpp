@@ -243,6 +243,7 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
     case update_kind::checkout:
     case update_kind::paid: // billing notifies the buyer of what was unlocked
     case update_kind::refunded:
+    case update_kind::subscription_cancelled:
     case update_kind::other:
         co_return out;
     }

@@ -23,9 +23,14 @@ std::function<void(db::transaction&)> payment_side_effect(const std::string& bot
     if (u.kind == update_kind::refunded)
         return [charge = u.payment.charge_id](db::transaction& tx) { record_star_refund(tx, charge); };
     const auto payment_id = base::parse_uuid(u.payment.payload);
+    if (u.kind == update_kind::subscription_cancelled && payment_id)
+        return [id = *payment_id, payer = u.from.id](
+                   db::transaction& tx) { record_payer_cancellation(tx, id, payer); };
     if (u.kind != update_kind::paid || !payment_id) // another program may sell through this bot
         return {};
-    const star_payment p{u.payment.charge_id, bot, u.from.id, *payment_id, u.payment.amount, base::now()};
+    const auto paid_at =
+        u.payment.paid_at > 0 ? base::time_point(std::chrono::seconds(u.payment.paid_at)) : base::now();
+    const star_payment p{u.payment.charge_id, bot, u.from.id, *payment_id, u.payment.amount, paid_at};
     return [p](db::transaction& tx) { add_star_payment(tx, p); };
 }
 

@@ -8,8 +8,11 @@ namespace coursegate::telegram_bot {
 
 void add_billing_hooks(integration_hooks& to)
 {
+    to.commands.push_back({"subscriptions", texts::say("Subscriptions"), show_subscriptions});
     to.commands.push_back({"paysupport", texts::say("Payment support"), show_payment_support});
     to.buttons.push_back({"buy", handle_buy_button});
+    to.buttons.push_back({"renewal", show_subscriptions});
+    to.on_notification.push_back(add_cancel_subscription_button);
     to.on_lesson_card.push_back(add_buy_with_stars_button);
     to.list_products = list_star_products;
     to.decide_checkout = decide_checkout;
@@ -25,6 +28,8 @@ void register_billing(runtime::slice_daemon& daemon, bot_context& ctx, telegram_
         "telegram-bot.stars", "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{ctx, telegram});
     daemon.subscriptions().on<events::stars_refund_wanted>(
         "telegram-bot.stars", "telegram_bot.on_stars_refund_wanted", on_stars_refund_wanted{ctx, telegram});
+    daemon.subscriptions().on<events::stars_cancellation_wanted>("telegram-bot.stars",
+        "telegram_bot.on_stars_cancellation_wanted", on_stars_cancellation_wanted{ctx, telegram});
     daemon.run_periodically(1min, "read_star_lists", [&] { return reconcile_star_payments(ctx, telegram); });
 }
 

@@ -16,6 +16,7 @@ create table bots (
     heard_at timestamptz, -- Telegram's last successful response to a poll
     courses bigint[] not null default '{}', -- that the bot serves; empty: all
     stars_read integer, -- of Telegram's own list of payments; null: it has never made an invoice
+    stars_read_at timestamptz, -- when that list was last read to its end
     named_at timestamptz not null default now() -- when it was last seen in an instance's settings
 );
 
@@ -152,7 +153,7 @@ end $$;
 create trigger messages_erase_content before insert or update on messages for each row
     when (new.done_at is not null) execute function erase_content();
 
-create view v_bots as select name, username, courses, named_at from bots;
+create view v_bots as select name, username, courses, named_at, stars_read_at from bots;
 
 -- What the bot shows to an account. Always one row; `roles` is null for non-staff.
 create function rights_of(person uuid)

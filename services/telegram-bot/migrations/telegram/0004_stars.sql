@@ -3,10 +3,11 @@
 create table star_invoices (
     payment_id uuid primary key, -- billing's
     link text not null, -- empty: Telegram has rejected it
-    refusal text not null -- Telegram's error text
+    refusal text not null, -- Telegram's error text
+    cancelled_at timestamptz -- when the payer cancelled its subscription in Telegram
 );
 
--- One invoice may be paid twice.
+-- One invoice may be paid twice, and that of a subscription is paid every 30 days.
 create table star_payments (
     charge_id text primary key, -- Telegram's; its refund has the same
     bot text not null,
@@ -16,7 +17,8 @@ create table star_payments (
     paid_at timestamptz not null,
     asked_by uuid, -- the last request for a refund that Telegram has answered
     refusal text not null default '', -- what it said
-    returned_at timestamptz
+    returned_at timestamptz,
+    renewal_stopped_at timestamptz -- when we cancelled the subscription that began with this charge
 );
 create index star_payments_by_payment on star_payments (payment_id);
 create index star_payments_by_time on star_payments (bot, paid_at);
@@ -90,10 +92,10 @@ create table gift_stickers (
     primary key (gift_id, kind)
 );
 
-create view v_star_invoices as select payment_id, link, refusal from star_invoices;
+create view v_star_invoices as select payment_id, link, refusal, cancelled_at from star_invoices;
 
 create view v_star_payments as
-    select charge_id, bot, payment_id, stars, paid_at, asked_by, refusal, returned_at from star_payments;
+    select charge_id, bot, payment_id, stars, paid_at, asked_by, refusal, returned_at, renewal_stopped_at from star_payments;
 
 -- `gifts`: [{"gift_id": "5170145012310081615", "stars": 15, "emoji": "💝"}, …] in Telegram's order; a limited gift also
 -- has "remaining" and "total". `gifts` and `balance` are null if the read failed or is older than five minutes.

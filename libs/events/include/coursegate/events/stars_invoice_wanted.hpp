@@ -15,6 +15,7 @@ struct stars_invoice_wanted
     std::string bot;         // the seller's bot, as the settings name it: "main"
     std::string title;       // the title of the purchase
     std::int64_t stars = 0;
+    std::optional<bool> is_subscription{}; // Telegram charges the same again every 30 days; left out: false
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }
     void list(auto& m)
@@ -23,6 +24,7 @@ struct stars_invoice_wanted
         m.text("bot", bot);
         m.text("title", title);
         m.id("stars", stars);
+        m.flag("is_subscription", is_subscription);
     }
 };
 

@@ -27,12 +27,15 @@ std::string_view purchase_error_text(const std::string& refusal)
     if (refusal == "held_too_long")
         return say(
             "These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller.");
+    if (refusal == "cannot_renew")
+        return say("This purchase does not renew automatically.");
     if (refusal == "not_on_sale")
         return say("This item can no longer be purchased with Telegram Stars.");
     return say("Something went wrong. Try again in a minute.");
 }
 
-message invoice_message(const update_context& t, const nlohmann::json& bought, std::int64_t stars)
+message invoice_message(
+    const update_context& t, const nlohmann::json& bought, std::int64_t stars, bool renews)
 {
     message out;
     out.html = (stars == 0 ? "✅ " : "⭐ ") + bold_title_html(bought.value("title", "")) + "\n";
@@ -48,11 +51,21 @@ message invoice_message(const update_context& t, const nlohmann::json& bought, s
         out.html += translate_html(t.tr, say("The invoice is not ready yet. Try again in a minute."));
         return out;
     }
+    const texts::values price{
+        {"stars", std::to_string(stars)}, {"day", t.tr.format_day(t.tr.now() + std::chrono::days(30))}};
+    if (renews)
+        out.html +=
+            translate_html(t.tr,
+                say("Telegram will charge ⭐ {stars} now, on {day}, and then every 30 days. Cancel anytime: /subscriptions"),
+                price) +
+            "\n";
     out.html += translate_html(t.tr, bought.value("held_until", nlohmann::json()).is_null()
                                          ? say("The invoice expires in 30 minutes.")
                                          : say("Your seat is reserved for 10 minutes."));
-    out.rows.push_back(
-        {url_button(t.tr.text(say("Pay ⭐ {stars}"), {{"stars", std::to_string(stars)}}), link)});
+    out.rows.push_back({url_button(t.tr.text(say("Pay ⭐ {stars}"), price), link)});
+    if (!renews && bought.value("can_renew", false))
+        out.rows.push_back({callback_button(
+            t.tr.text(say("Subscribe: ⭐ {stars} every 30 days"), price), t.update.data + "_renews")});
     return out;
 }
 
@@ -124,11 +137,14 @@ async::task<response> handle_buy_button(bot_context& ctx, const update_context& 
     call.path = "/v1/me/purchases";
     call.body = {{"product_id", base::to_string(*product_id)}, {"way", "stars"}, {"currency", "XTR"},
         {"amount", std::to_string(stars)}};
+    const bool renews = pressed.string_at(3) == "renews";
+    if (renews)
+        call.body["renews"] = true;
     call.actor_id = t.account->user_id;
     call.key = t.idempotency_key();
     const auto api_response = co_await ctx.gateway.call(std::move(call));
     if (api_response.is_ok())
-        co_return response(invoice_message(t, api_response.body, stars));
+        co_return response(invoice_message(t, api_response.body, stars, renews));
     message out;
     out.html = translate_html(t.tr, purchase_error_text(api_response.error_code()));
     co_return response(std::move(out));

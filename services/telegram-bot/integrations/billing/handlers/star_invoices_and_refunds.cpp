@@ -21,6 +21,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t max_invoice_title = 32, max_invoice_description = 255; // characters
+constexpr std::chrono::seconds subscription_period = std::chrono::days(30);  // Telegram accepts no other
 
 // Returns a verdict to retry if Telegram or the network failed, so that nothing was decided.
 std::optional<events::verdict> retry_if_transient(const base::result<telegram_response>& api_result)
@@ -81,6 +82,7 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
     const auto from = co_await ctx.db.read_once(position);
     if (!from)
         co_return false;
+    const auto asked_at = base::now();
     const auto page = co_await fetch_star_transactions(telegram, bot, *from);
     if (!page) {
         log::warning("could not fetch bot payments", {{"bot", bot}, {"error", page.error().reason}});
@@ -93,8 +95,10 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
             found.push_back(std::move(*l));
     const auto count = static_cast<int>(all.size());
     const auto body = [&](db::transaction& tx) {
-        if (count == 0 || !advance_payments_cursor(tx, bot, *from, *from + count))
+        if (count > 0 && !advance_payments_cursor(tx, bot, *from, *from + count))
             return false;
+        if (count < transactions_per_page)
+            record_payments_read(tx, bot, asked_at);
         for (const auto& l : found)
             if (l.is_returned)
                 record_star_refund(tx, l.payment.charge_id);
@@ -121,10 +125,12 @@ async::task<events::verdict> on_stars_invoice_wanted::operator()(
         const auto find = [&](db::transaction& tx) { return order_of_payment(tx, e.payment_id); };
         const auto order = co_await ctx.db.read_once(find);
         json price{{"label", truncate_text(e.title, max_invoice_title)}, {"amount", e.stars}};
-        const json parameters{{"title", truncate_text(e.title, max_invoice_title)},
+        json parameters{{"title", truncate_text(e.title, max_invoice_title)},
             {"description", invoice_description(ctx, e.title, order)},
             {"payload", base::to_string(e.payment_id)}, {"provider_token", ""}, {"currency", "XTR"},
             {"prices", json::array({std::move(price)})}};
+        if (e.is_subscription.value_or(false))
+            parameters["subscription_period"] = subscription_period.count();
         const auto api_result = co_await telegram.call(e.bot, "createInvoiceLink", parameters.dump());
         if (const auto again = retry_if_transient(api_result))
             co_return *again;
@@ -164,6 +170,30 @@ async::task<events::verdict> on_stars_refund_wanted::operator()(
         else
             record_refund_rejected(tx, e.charge_id, e.request_id, refusal);
     };
+    co_await ctx.db.transact(write);
+    co_return events::verdict::ack();
+}
+
+// A rejection is final: the subscription has ended already, or cannot be ended by us. billing refunds any further charge.
+async::task<events::verdict> on_stars_cancellation_wanted::operator()(
+    const events::stars_cancellation_wanted& e, events::message_context&) const
+{
+    const auto query = [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); };
+    const auto known = co_await ctx.db.read_once(query);
+    if (!known)
+        co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
+    if (known->is_renewal_stopped ||
+        !has_bot(ctx, known->bot)) // billing asks again, and the bot may be back by then
+        co_return events::verdict::ack();
+    const json parameters{
+        {"user_id", known->telegram_id}, {"telegram_payment_charge_id", e.charge_id}, {"is_canceled", true}};
+    const auto api_result = co_await telegram.call(known->bot, "editUserStarSubscription", parameters.dump());
+    if (const auto again = retry_if_transient(api_result))
+        co_return *again;
+    if (!api_result->ok)
+        log::warning("Telegram did not cancel a subscription",
+            {{"bot", known->bot}, {"error", api_result->description}});
+    const auto write = [&](db::transaction& tx) { record_renewal_stopped(tx, e.charge_id); };
     co_await ctx.db.transact(write);
     co_return events::verdict::ack();
 }

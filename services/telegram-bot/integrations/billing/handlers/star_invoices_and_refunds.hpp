@@ -1,9 +1,10 @@
-// What billing needs from Telegram: invoices in Stars, refunds, and news of each payment.
+// What billing needs from Telegram: invoices in Stars, refunds, cancellations, and news of each payment.
 #pragma once
 
 #include "clients/telegram_client.hpp"
 #include "handlers/conversation/update_context.hpp"
 
+#include "coursegate/events/stars_cancellation_wanted.hpp"
 #include "coursegate/events/stars_invoice_wanted.hpp"
 #include "coursegate/events/stars_refund_wanted.hpp"
 #include "coursegate/events/subscriptions.hpp"
@@ -29,6 +30,16 @@ struct on_stars_refund_wanted
 
     async::task<events::verdict> operator()(
         const events::stars_refund_wanted& e, events::message_context& context) const;
+};
+
+// Cancelling twice is harmless, so a retry after a crash is safe.
+struct on_stars_cancellation_wanted
+{
+    bot_context& ctx;
+    telegram_client& telegram;
+
+    async::task<events::verdict> operator()(
+        const events::stars_cancellation_wanted& e, events::message_context& context) const;
 };
 
 // Reads Telegram's list of transactions, to find payments and refunds whose updates we missed.

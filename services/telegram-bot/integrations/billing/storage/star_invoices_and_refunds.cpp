@@ -29,11 +29,17 @@ constexpr db::statement insert_cursor{
     "telegram.begin_star_list", "update bots set stars_read = 0 where name = $1 and stars_read is null"};
 
 constexpr db::statement select_refundable{"telegram.find_refundable", R"(
-    select bot, telegram_id, asked_by, returned_at is not null as is_returned from star_payments where charge_id = $1)"};
+    select bot, telegram_id, asked_by, returned_at is not null as is_returned,
+      renewal_stopped_at is not null as is_renewal_stopped
+    from star_payments where charge_id = $1)"};
 constexpr db::statement update_refused{"telegram.update_refused", R"(
     update star_payments set asked_by = $2, refusal = $3 where charge_id = $1 and returned_at is null
     returning payment_id)"};
+constexpr db::statement update_renewal_stopped{
+    "telegram.stop_star_renewal", "update star_payments set renewal_stopped_at = now() where charge_id = $1"};
 
+constexpr db::statement update_read_at{
+    "telegram.mark_stars_read", "update bots set stars_read_at = $2 where name = $1"};
 constexpr db::statement select_cursor{"telegram.stars_read", "select stars_read from bots where name = $1"};
 constexpr db::statement update_cursor{
     "telegram.move_stars_read", "update bots set stars_read = $3 where name = $1 and stars_read = $2"};
@@ -76,7 +82,7 @@ std::optional<refundable_payment> find_refundable_payment(db::transaction& tx, c
         return std::nullopt;
     return refundable_payment{db::get<std::string>(rows[0], "bot"),
         db::get<std::int64_t>(rows[0], "telegram_id"), db::get_optional<base::uuid>(rows[0], "asked_by"),
-        db::get<bool>(rows[0], "is_returned")};
+        db::get<bool>(rows[0], "is_returned"), db::get<bool>(rows[0], "is_renewal_stopped")};
 }
 
 void record_refund_rejected(db::transaction& tx, const std::string& charge_id, const base::uuid& request_id,
@@ -84,6 +90,16 @@ void record_refund_rejected(db::transaction& tx, const std::string& charge_id, c
 {
     for (const auto& r : tx.exec(update_refused, charge_id, request_id, refusal))
         outbox::add(tx, "telegram-bot", events::stars_answered{db::get<base::uuid>(r, "payment_id")});
+}
+
+void record_renewal_stopped(db::transaction& tx, const std::string& charge_id)
+{
+    tx.exec(update_renewal_stopped, charge_id);
+}
+
+void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point at)
+{
+    tx.exec(update_read_at, bot, at);
 }
 
 std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& bot)

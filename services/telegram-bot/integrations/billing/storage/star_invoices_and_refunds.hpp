@@ -2,6 +2,7 @@
 // change publishes an event in the same transaction.
 #pragma once
 
+#include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -53,15 +54,20 @@ struct refundable_payment
     std::int64_t telegram_id = 0;
     std::optional<base::uuid> answered_request{}; // the last one
     bool is_returned = false;
+    bool is_renewal_stopped = false;
 };
 std::optional<refundable_payment> find_refundable_payment(db::transaction& tx, const std::string& charge_id);
 void record_refund_rejected(db::transaction& tx, const std::string& charge_id, const base::uuid& request_id,
     const std::string& refusal);
+
+void record_renewal_stopped(db::transaction& tx, const std::string& charge_id);
 
 // The cursor in Telegram's list of payments; nullopt if this bot has never made an invoice.
 std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& bot);
 // Advances the cursor. False: another instance has advanced it meanwhile, so the caller must not store what
 // it read.
 bool advance_payments_cursor(db::transaction& tx, const std::string& bot, int from, int to);
+// The list has no transaction that is older than `at` and that we have not stored.
+void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point at);
 
 } // namespace coursegate::telegram_bot

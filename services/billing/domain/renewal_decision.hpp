@@ -1,0 +1,99 @@
+// The rules of automatic renewal: which purchases can renew, and what a subscription needs next.
+#pragma once
+
+#include "domain/money.hpp"
+
+#include "coursegate/base/clock.hpp"
+
+#include <chrono>
+#include <optional>
+#include <string_view>
+
+namespace coursegate::billing {
+
+inline constexpr int grace_days = 3;
+// Billing charges this long before the paid period ends, so that a successful renewal leaves no gap.
+inline constexpr std::chrono::hours charge_lead_time{1};
+// A reminder that an outage has delayed also delays its charge, by this much.
+inline constexpr std::chrono::hours min_notice{24};
+// A charge that the provider rejects for the seller's settings is repeated this long. Then the buyer is asked to pay.
+inline constexpr std::chrono::hours max_rejection_time{24};
+inline constexpr std::chrono::days star_period{30}; // the only one that the Bot API accepts
+
+bool provider_can_renew(std::string_view provider); // "yookassa", "stripe", "stars"
+
+// Whether a purchase for `term` ("month", "year") can renew at `regular_price` after a first payment of `first_price`.
+// Telegram repeats the first amount every 30 days, up to 10,000 Stars.
+bool can_renew(
+    std::string_view provider, std::string_view term, const money& regular_price, const money& first_price);
+
+enum class cancel_reason
+{
+    buyer,
+    seller,
+    refund,
+    dispute,
+    erasure,        // the buyer's account was deleted
+    goods_ended,    // the product is no longer on sale, or cannot be delivered
+    replaced,       // the buyer has bought the same in another way
+    payment_failed, // the grace period has passed
+    method_revoked, // the provider no longer lets us charge the saved method
+};
+std::string_view to_string(cancel_reason r);
+cancel_reason parse_cancel_reason(std::string_view word); // throws std::bad_optional_access
+
+// The latest attempt to pay the next period.
+enum class charge_status
+{
+    none,
+    pending,  // the outcome is not known yet
+    declined, // may succeed another day
+    declined_for_good,
+    revoked,
+};
+// `detail`: the provider's reason for declining a charge of a saved method.
+charge_status classify_decline(std::string_view detail);
+
+struct renewal_state
+{
+    base::time_point now{};
+    base::time_point renews_at{};
+    base::time_point access_until{}; // the end of the paid period, or of its extension
+    bool is_yearly = false;
+    bool is_charged_by_provider = false; // Stars
+    bool is_reminded = false;
+    charge_status charge = charge_status::none;
+    bool is_past_due = false;
+    int grace_days_left = 0;     // while it is past due
+    base::time_point retry_at{}; // likewise
+    bool have_goods_ended = false;
+    bool is_paused = false;   // the goods cannot be delivered now, or the seller's keys are for another mode
+    bool is_replaced = false; // see cancel_reason
+    bool is_order_cancelled = false; // billing has refunded the next period's payment, and closed its order
+    bool is_order_expired = false;   // the next period has passed unpaid
+    std::optional<cancel_reason> lost_cancellation{}; // one that we missed, or that a restore has undone
+};
+
+enum class renewal_action
+{
+    wait,
+    extend_access, // the paid period ends before the renewal is settled
+    remind,
+    charge,
+    begin_grace,
+    use_grace_day,
+    retry_charge, // also uses a day of grace
+    cancel,
+};
+
+struct renewal_step
+{
+    renewal_action action = renewal_action::wait;
+    base::time_point wait_until{};               // of `wait`
+    cancel_reason reason = cancel_reason::buyer; // of `cancel`
+};
+
+// Carry the step out, and ask again until the answer is `wait` or `cancel`.
+renewal_step decide_renewal(const renewal_state& s);
+
+} // namespace coursegate::billing

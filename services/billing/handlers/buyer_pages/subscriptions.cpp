@@ -1,0 +1,120 @@
+#include "handlers/buyer_pages/subscriptions.hpp"
+
+#include "handlers/buyer_pages/order_pages.hpp"
+#include "handlers/buyer_pages/product_display.hpp"
+#include "storage/subscription_notifications.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_part.hpp"
+#include "coursegate/site/request_error.hpp"
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+// Any of the subscription's orders leads to it. Throws `request_error` (not_found).
+subscription load_own_subscription(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+{
+    const auto id = load_own_order(tx, who, order_id).subscription_id;
+    auto found = id ? find_subscription(tx, *id) : std::nullopt;
+    if (!found)
+        throw site::not_found("Subscription not found.");
+    return std::move(*found);
+}
+
+std::string subscription_status_text(const site::page_translator& tr, const subscription& s)
+{
+    const auto amount = format_money(s.amount, tr.language());
+    if (s.reason)
+        return tr.text(cancellation_explanation(*s.reason));
+    if (s.grace_ends_at)
+        return tr.text(say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
+            {{"amount", amount}, {"when", tr.format_event_time(*s.grace_ends_at)}});
+    if (s.renews_at <= tr.now())
+        return tr.text(say("Your payment of {amount} is being processed."), {{"amount", amount}});
+    return tr.text(
+        say("Next payment: {amount} on {day}."), {{"amount", amount}, {"day", tr.format_day(s.renews_at)}});
+}
+
+async::task<http::response> subscription_page(const context& ctx, http::request& request, const visitor& who)
+{
+    const auto order_id = site::path_uuid(request, "order");
+    auto body = [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); };
+    const auto s = co_await ctx.db.snapshot(body);
+    const site::page_translator tr(ctx.pages, who);
+    auto data = subscription_json(tr, s);
+    data["method"] = payment_method_label(tr, s.provider);
+    data["since"] = tr.format_day(s.created_at);
+    if (s.paid_until > tr.now())
+        data["ends"] = tr.format_last_day(*s.paid_until);
+    if (s.is_cancelled() && s.reason != cancel_reason::goods_ended && s.reason != cancel_reason::replaced)
+        data["product_path"] = path_of_product(s.product_id);
+    co_return to_response(ctx.pages.render_content("subscription", data, reader_of(who)));
+}
+
+// Idempotent, so after a crash the request is simply sent again.
+async::task<void> cancel_own_subscription(const context& ctx, const visitor& who, base::uuid order_id)
+{
+    auto body = [&](db::transaction& tx) {
+        cancel_subscription(
+            tx, load_own_subscription(tx, who, order_id).subscription_id, cancel_reason::buyer);
+    };
+    co_await ctx.db.transact(body);
+}
+
+async::task<http::response> handle_cancel_own_subscription(
+    const context& ctx, http::request& request, const visitor& who)
+{
+    const auto order_id = site::path_uuid(request, "order");
+    site::submitted_form(request).reject_unread_fields();
+    co_await cancel_own_subscription(ctx, who, order_id);
+    co_return http::response::redirect(path_of_subscription(order_id));
+}
+
+async::task<http::response> cancel_own_subscription_route(
+    const context& ctx, http::request& request, const visitor& who)
+{
+    co_await cancel_own_subscription(ctx, who, site::path_uuid(request, "subscription_id"));
+    co_return http::response::text(204, "");
+}
+
+} // namespace
+
+std::string format_recurring_price(
+    const site::page_translator& tr, const money& amount, std::string_view term)
+{
+    return tr.text(amount.currency == currency::stars ? say("{amount} every 30 days")
+                   : term == "year"                   ? say("{amount} a year")
+                                                      : say("{amount} a month"),
+        {{"amount", format_money(amount, tr.language())}});
+}
+
+std::string renewal_consent_text(const site::page_translator& tr)
+{
+    return tr.text(say("Renew automatically: save my payment method and charge it until I cancel"));
+}
+
+nlohmann::json subscription_json(const site::page_translator& tr, const subscription& s)
+{
+    return {{"title", s.title},
+        {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
+        {"path", path_of_subscription(s.subscription_id)}, {"status", subscription_status_text(tr, s)},
+        {"is_cancelled", s.is_cancelled()},
+        {"pay_path", s.unpaid_order_id ? path_of_purchase(*s.unpaid_order_id) : std::string()}};
+}
+
+std::vector<site::inner_route> subscription_routes(const context& ctx)
+{
+    const auto by = site::with_context(ctx);
+    return {
+        {"GET", "/purchases/{order}/subscription", by(subscription_page)},
+        {"POST", "/purchases/{order}/subscription", by(handle_cancel_own_subscription)},
+        {"DELETE", "/v1/me/subscriptions/{subscription_id}", by(cancel_own_subscription_route)},
+    };
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,25 @@
+// The buyer's side of automatic renewal: its terms at checkout, a subscription's page, and cancellation.
+#pragma once
+
+#include "handlers/context.hpp"
+#include "storage/subscriptions.hpp"
+
+#include "coursegate/site/page_translator.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace coursegate::billing {
+
+// "1 500 ₽ a month". `term` is "month", "year", or "days" for Telegram's 30; a month in Stars is those 30 days, too.
+std::string format_recurring_price(
+    const site::page_translator& tr, const money& amount, std::string_view term);
+
+// What the buyer agrees to by ticking the checkbox. The order keeps it.
+std::string renewal_consent_text(const site::page_translator& tr);
+
+// `title`, `price`, `path`, and `status`: a sentence with the next payment, or with what ended the subscription.
+nlohmann::json subscription_json(const site::page_translator& tr, const subscription& s);
+
+std::vector<site::inner_route> subscription_routes(const context& ctx);
+
+} // namespace coursegate::billing

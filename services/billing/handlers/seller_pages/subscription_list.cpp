@@ -1,0 +1,151 @@
+// /admin/sales/subscriptions: subscribers, recurring revenue and cancellations.
+#include "handlers/seller_pages/subscription_list.hpp"
+
+#include "handlers/buyer_pages/product_display.hpp"
+#include "handlers/buyer_pages/subscriptions.hpp"
+#include "handlers/seller_pages/page_handlers.hpp"
+
+#include "coursegate/site/audience.hpp"
+#include "coursegate/site/contact_links.hpp"
+#include "coursegate/site/pagination.hpp"
+#include "coursegate/site/report_period.hpp"
+#include "coursegate/site/request_error.hpp"
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+constexpr int subscriptions_per_page = 50;
+constexpr std::int64_t max_subscription_page = 100'000;
+
+struct subscription_filter
+{
+    std::string_view state, label, audience;
+};
+constexpr auto subscription_filters = std::to_array<subscription_filter>({
+    {"active", say("Active subscriptions"), "subscribers"},
+    {"past_due", say("Past due"), "past_due_subscribers"},
+    {"cancelled", say("Cancellations"), "former_subscribers"},
+});
+
+std::string_view cancel_reason_label(cancel_reason why)
+{
+    switch (why) {
+    case cancel_reason::buyer:
+        return say("by the buyer");
+    case cancel_reason::seller:
+        return say("by the seller");
+    case cancel_reason::refund:
+        return say("after a refund");
+    case cancel_reason::dispute:
+        return say("after a dispute");
+    case cancel_reason::erasure:
+        return say("buyer account deleted");
+    case cancel_reason::goods_ended:
+        return say("the product was no longer available");
+    case cancel_reason::replaced:
+        return say("replaced by another purchase");
+    case cancel_reason::payment_failed:
+        return say("not paid in time");
+    case cancel_reason::method_revoked:
+        return say("the payment method was revoked");
+    }
+    throw std::logic_error("billing: unknown reason for a cancellation");
+}
+
+nlohmann::json subscription_metrics_json(
+    const shop_translator& tr, const subscription_totals& totals, const std::string& path)
+{
+    auto out = nlohmann::json::array();
+    out.push_back(
+        site::metric_json(tr.text(say("Subscribers")), tr.number(totals.subscribers), "", path + "active"));
+    for (const auto& revenue : totals.monthly_revenue)
+        out.push_back(site::metric_json(tr.text(say("Monthly recurring revenue")), tr.money_text(revenue)));
+    out.push_back(
+        site::metric_json(tr.text(say("Past due")), tr.number(totals.past_due), "", path + "past_due"));
+    out.push_back(site::metric_json(tr.text(say("Cancellations in 30 days")),
+        tr.number(totals.recently_cancelled), "", path + "cancelled"));
+    return out;
+}
+
+} // namespace
+
+std::string subscription_label(const shop_translator& tr, const subscription& s)
+{
+    if (s.reason)
+        return tr.text(
+            say("Cancelled on {day}: {why}"), {{"day", tr.format_day(s.cancelled_at.value())},
+                                                  {"why", tr.text(cancel_reason_label(*s.reason))}});
+    if (s.grace_ends_at)
+        return tr.text(say("Payment failed. The grace period ends on {day}"),
+            {{"day", tr.format_last_day(*s.grace_ends_at)}});
+    return tr.text(say("Renews on {day}"), {{"day", tr.format_day(s.renews_at)}});
+}
+
+async::task<http::response> subscriptions_page(const context& ctx, http::request& request, const visitor& who)
+{
+    site::query_reader query(request);
+    const auto seller = query.text("seller");
+    const auto state = query.text("state").value_or("active");
+    const auto page = static_cast<int>(std::min(query.id("page").value_or(1), max_subscription_page));
+    query.reject_unread_fields();
+    const auto* const filter = std::ranges::find(subscription_filters, state, &subscription_filter::state);
+    if (filter == subscription_filters.end())
+        throw site::invalid("state", "The state must be one of active, past_due, cancelled.");
+
+    managed_shops shops;
+    subscription_totals totals;
+    bool is_offered = false;
+    nlohmann::json actions;
+    site::contact_links links;
+    auto body = [&](db::transaction& tx) {
+        shops = load_managed_shops(tx, who, seller);
+        if (shops.empty())
+            return std::vector<subscription>();
+        const auto& id = shops.current().seller_id;
+        totals = load_subscription_totals(tx, id);
+        is_offered = !list_renewing_providers(tx, id).empty();
+        auto out = search_subscriptions(
+            tx, {id, state, (page - 1) * subscriptions_per_page, subscriptions_per_page + 1});
+        if (!out.empty())
+            actions =
+                site::audience_actions(tx, who, std::string(filter->audience) + ":" + base::to_string(id));
+        links = {tx, who, out, &subscription::user_id, right::sales};
+        return out;
+    };
+    auto found = co_await ctx.db.snapshot(body);
+    if (shops.empty())
+        co_return http::response::redirect(std::string(sales_path));
+    const bool has_more = site::drop_extra_row(found, subscriptions_per_page);
+
+    const shop_translator tr(ctx.pages, who);
+    auto data = with_navigation_tabs(
+        {{"none", found.empty()}, {"audience_actions", actions}}, tr, shops, "/subscriptions");
+    const auto path =
+        std::string(sales_path) + "/subscriptions?seller=" + data["seller"].get<std::string>() + "&state=";
+    data["metrics"] = subscription_metrics_json(tr, totals, path);
+    if (!is_offered && shops.is_owner())
+        data["settings_path"] = shops.shop_page_path("/money");
+    for (const auto& f : subscription_filters)
+        data["chips"].push_back({{"name", tr.text(f.label)}, {"chosen", f.state == state},
+            {"path", path + std::string(f.state)}});
+    for (const auto& s : found) {
+        data["subscriptions"].push_back({{"path", path_of_order(s.subscription_id)}, {"title", s.title},
+            {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
+            {"status", subscription_label(tr, s)}});
+        links.add_to(data["subscriptions"].back(), s.user_id, s.email);
+    }
+    if (has_more)
+        data["older"] = path + state + "&page=" + std::to_string(page + 1);
+    co_return render_sales_page(ctx, who, "sales_subscriptions", data);
+}
+
+} // namespace coursegate::billing

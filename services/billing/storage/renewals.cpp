@@ -1,0 +1,282 @@
+#include "storage/renewals.hpp"
+
+#include "domain/renewal_decision.hpp"
+#include "storage/order_sql_helpers.hpp"
+#include "storage/subscription_notifications.hpp"
+#include "storage/subscriptions.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <stdexcept>
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(renewal_state, (),
+    (now, renews_at, access_until, is_yearly, is_charged_by_provider, is_reminded, is_past_due,
+        grace_days_left, retry_at, have_goods_ended, is_paused, is_replaced, is_order_cancelled,
+        is_order_expired))
+
+namespace {
+
+constexpr int max_steps_at_once = 10;
+
+constexpr db::statement lease_subscriptions{"billing.lease_due_subscriptions", R"(
+    update billing.subscriptions set due_at = now() + interval '1 minute' where subscription_id = any (array(
+        select subscription_id from billing.subscriptions where due_at <= now()
+        order by due_at limit $1 for no key update skip locked))
+    returning subscription_id)"};
+
+// A gift or a purchase by hand postpones our charge. Telegram keeps its own schedule, and its charge then pays for the
+// time after them.
+constexpr db::statement update_term_end{"billing.follow_term_end", R"(
+    update billing.subscriptions s set paid_until = n.paid_until,
+      renews_at = case when o.currency = 'XTR' then s.renews_at else n.paid_until - make_interval(hours => $2) end,
+      is_reminded = s.is_reminded and o.currency = 'XTR'
+    from billing.orders o, billing.next_period(o) n
+    where s.subscription_id = $1 and o.subscription_id = $1 and o.period = s.period and n.paid_until <> s.paid_until
+      and not exists (select from billing.orders where subscription_id = $1 and period = s.period + 1))"};
+
+// `has_missed_stars`: Telegram's list of transactions was read well after the charge was due, and all of it is
+// credited. If the list cannot be read, we stop waiting after a whole period.
+constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
+    select now() as now, s.renews_at, greatest(s.paid_until, o.grace_until) as access_until, o.term = 'year' as is_yearly,
+      o.currency = 'XTR' as is_charged_by_provider, s.is_reminded, s.state = 'past_due' as is_past_due, s.grace_days_left,
+      coalesce(s.retry_at, now()) as retry_at, billing.have_goods_ended(o, n.ends_at) as have_goods_ended,
+      (select is_paused from billing.product_goods(o.product_id)) or a.is_test <> p.is_test as is_paused,
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, null, o.by_passing_in))
+        or n.paid_until > s.paid_until
+        or exists (select from billing.orders e join billing.subscriptions t on t.subscription_id = e.order_id
+          where e.user_id = o.user_id and t.state <> 'cancelled' and billing.is_repeat_purchase(e, o)
+            and (t.created_at, t.subscription_id) > (s.created_at, s.subscription_id)) as is_replaced,
+      coalesce(due.state = 'cancelled', false) as is_order_cancelled,
+      coalesce(due.state = 'expired', false) as is_order_expired,
+      coalesce(s.lost_cancel_reason, (select 'erasure' from accounts.v_ended_accounts
+        where user_id = o.user_id and joined_to is null)) as lost_cancel_reason,
+      charge.state as charge_state, charge.detail as charge_detail,
+      case when o.currency = 'XTR' then now() > s.renews_at + interval '30 days' or exists (
+        select from telegram.v_star_payments f join telegram.v_bots b on b.name = f.bot
+        where f.charge_id = p.object_id and b.stars_read_at > s.renews_at + interval '2 hours' and not exists (
+          select from telegram.v_star_payments c where c.payment_id = f.payment_id and not exists (
+            select from billing.payments k where k.account_id = p.account_id and k.object_id = c.charge_id)))
+        else false end as has_missed_stars
+    from billing.subscriptions s
+    join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period
+    join billing.payments p on p.payment_id = s.payment_id join billing.provider_accounts a using (account_id)
+    cross join billing.next_period(o) n
+    left join billing.orders due on due.subscription_id = s.subscription_id and due.period = s.period + 1
+    left join lateral (select state, detail from billing.payments
+      where order_id = due.order_id and charged_method is not null order by created_at desc limit 1) charge on true
+    where s.subscription_id = $1)"};
+
+constexpr db::statement update_reminded{"billing.mark_renewal_reminded", R"(
+    update billing.subscriptions set is_reminded = true, renews_at = greatest(renews_at, $2::timestamptz)
+    where subscription_id = $1)"};
+
+constexpr db::statement update_grace{"billing.update_grace", R"(
+    update billing.subscriptions set state = 'past_due', grace_days_left = $2, retry_at = now() + interval '24 hours'
+    where subscription_id = $1)"};
+
+constexpr db::statement update_due_at{
+    "billing.plan_subscription", "update billing.subscriptions set due_at = $2 where subscription_id = $1"};
+
+// The order has what the seller has added to the product, and loses nothing that the seller has removed. It takes no
+// check of seats, because the subscriber has one.
+constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
+    insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, email, mailbox_id, title,
+      term, days, currency, full_price, total, renewal_consent, is_test, contents, opens, by_passing_in,
+      begins_at, ends_at, counted_from, months, expires_at, state)
+    select billing.renewal_order_id($1, s.period + 1), $1, s.period + 1, o.seller_id, o.product_id, o.user_id, o.email,
+      o.mailbox_id, o.title, o.term, o.days, o.currency, o.full_price, o.full_price, o.renewal_consent, o.is_test,
+      case when has_grown then today.contents else o.contents end, case when has_grown then mode.opens else o.opens end,
+      case when has_grown then mode.by_passing_in else o.by_passing_in end,
+      n.begins_at, n.ends_at, n.counted_from, n.months, n.ends_at,
+      case when s.state <> 'cancelled' then 'open' when s.period < s.lost_period then 'expired' else 'cancelled' end
+    from billing.subscriptions s join billing.orders o on o.subscription_id = s.subscription_id and o.period = s.period,
+      billing.next_period(o) n, billing.product_unlock_mode(o.product_id) mode,
+      billing.current_contents(o.product_id) as today(contents),
+      billing.have_contents_grown(today.contents, o.contents) as has_grown
+    where s.subscription_id = $1
+      and not exists (select from billing.orders where subscription_id = $1 and period = s.period + 1))"};
+
+constexpr db::statement select_next_order{"billing.order_of_next_period", R"(
+    select billing.renewal_order_id(subscription_id, period + 1) as order_id from billing.subscriptions
+    where subscription_id = $1)"};
+
+// The payment's ID is also its idempotency key.
+constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
+    insert into billing.payments (payment_id, request_key, order_id, account_id, currency, amount, look_at, is_test, charged_method)
+    select k.id, k.id, o.order_id, p.account_id, o.currency, o.total - b.at_hand, now(), p.is_test, m.token
+    from billing.orders o join billing.subscriptions s using (subscription_id)
+    join billing.payments p on p.payment_id = s.payment_id join billing.saved_methods m on m.payment_id = s.payment_id,
+      billing.order_balance(o.order_id) b, lateral (select md5(o.order_id || '/' || count(*))::uuid as id
+        from billing.payments where order_id = o.order_id and charged_method is not null) k
+    where o.order_id = $1
+    on conflict (payment_id) do update set charged_method = excluded.charged_method)"};
+
+constexpr db::statement select_chargeable{"billing.may_charge", R"(
+    select from billing.payments p join billing.orders o using (order_id) join billing.subscriptions s using (subscription_id)
+    where p.payment_id = $1 and o.state = 'open' and o.ends_at > now() and s.lost_cancel_reason is null
+      and not exists (select from accounts.v_ended_accounts where user_id = o.user_id and joined_to is null))"};
+
+constexpr db::statement update_woken{"billing.wake_subscription", R"(
+    update billing.subscriptions set due_at = now()
+    where subscription_id = (select subscription_id from billing.orders where order_id = $1) and state <> 'cancelled')"};
+
+constexpr db::statement cancel_expired_period{"billing.cancel_expired_period", R"(
+    update billing.orders o set state = $3 from billing.subscriptions s
+    where o.order_id = $1 and o.state = any ($2) and s.subscription_id = o.subscription_id and o.period > s.lost_period)"};
+
+constexpr db::statement select_credited{
+    "billing.is_charge_credited", "select from billing.payments where account_id = $1 and object_id = $2"};
+
+constexpr db::statement select_subscription_of_period{"billing.subscription_of_period", R"(
+    select subscription_id, true as has_order from billing.orders where order_id = $1 and seller_id = $2 and period > 1
+    union all select s.subscription_id, false
+    from billing.subscriptions s join billing.orders o on o.order_id = s.subscription_id
+    where o.seller_id = $2 and billing.renewal_order_id(s.subscription_id, s.period + 1) = $1 limit 1)"};
+
+constexpr db::statement insert_lost_payment{"billing.restore_renewal_payment", R"(
+    insert into billing.payments (payment_id, request_key, order_id, account_id, currency, amount, state, object_id, look_at,
+      is_test, saves_method)
+    select $1, $1, order_id, $3, currency, $5, 'open', $4, now(), $7, true from billing.orders
+    where order_id = $2 and currency = $6 on conflict do nothing)"};
+
+constexpr db::statement select_same_payment{"billing.is_same_payment",
+    "select from billing.payments where payment_id = $1 and coalesce(object_id = $2, true)"};
+
+// Returns the ID of the next period's order, which it creates if need be.
+base::uuid open_next_period(db::transaction& tx, const base::uuid& subscription_id)
+{
+    tx.exec(insert_renewal_order, subscription_id);
+    return db::get<base::uuid>(tx.exec(select_next_order, subscription_id)[0], "order_id");
+}
+
+void start_charge(db::transaction& tx, const base::uuid& subscription_id)
+{
+    tx.exec(insert_charge, open_next_period(tx, subscription_id));
+    tx.wake_after_commit(std::string(payments_topic));
+}
+
+renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscription_id)
+{
+    tx.exec(update_term_end, subscription_id, charge_lead_time.count());
+    const auto r = tx.exec(select_renewal_state, subscription_id).at(0);
+    auto out = db::read<renewal_state>(r);
+    if (const auto why = db::get_optional<std::string>(r, "lost_cancel_reason"))
+        out.lost_cancellation = parse_cancel_reason(*why);
+    const auto charge = db::get_optional<std::string>(r, "charge_state");
+    if (charge == "cancelled" || charge == "failed")
+        out.charge = classify_decline(db::get<std::string>(r, "charge_detail"));
+    else if (charge)
+        out.charge = charge_status::pending;
+    else if (db::get<bool>(r, "has_missed_stars")) // only Telegram can try again
+        out.charge = charge_status::declined_for_good;
+    return out;
+}
+
+void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s, const renewal_step& step)
+{
+    switch (step.action) {
+    case renewal_action::wait:
+        tx.exec(update_due_at, id, step.wait_until);
+        return;
+    case renewal_action::extend_access:
+        set_extended_access(tx, id, s.now + std::chrono::days(grace_days));
+        return;
+    case renewal_action::remind:
+        tx.exec(update_reminded, id, s.is_charged_by_provider ? s.renews_at : s.now + min_notice);
+        notify_upcoming_renewal(tx, find_subscription(tx, id).value());
+        return;
+    case renewal_action::charge:
+        start_charge(tx, id);
+        return;
+    case renewal_action::begin_grace:
+        open_next_period(tx, id);
+        tx.exec(update_grace, id, grace_days);
+        notify_renewal_failed(tx, find_subscription(tx, id).value(), s.charge == charge_status::declined);
+        return;
+    case renewal_action::retry_charge:
+        start_charge(tx, id);
+        [[fallthrough]];
+    case renewal_action::use_grace_day:
+        tx.exec(update_grace, id, s.grace_days_left - 1);
+        return;
+    case renewal_action::cancel:
+        cancel_subscription(tx, id, step.reason);
+        return;
+    }
+}
+
+} // namespace
+
+std::vector<base::uuid> claim_due_subscriptions(db::transaction& tx, int limit)
+{
+    return db::column<base::uuid>(tx.exec(lease_subscriptions, limit), "subscription_id");
+}
+
+void advance_subscription(db::transaction& tx, const base::uuid& subscription_id)
+{
+    if (load_subscription_for_update(tx, subscription_id).is_cancelled())
+        return;
+    for (int steps = 0; steps < max_steps_at_once; ++steps) {
+        const auto state = load_renewal_state(tx, subscription_id);
+        const auto step = decide_renewal(state);
+        carry_out(tx, subscription_id, state, step);
+        if (step.action == renewal_action::wait || step.action == renewal_action::cancel)
+            return;
+    }
+    throw std::logic_error("billing: the steps of a subscription change nothing");
+}
+
+bool may_charge(db::transaction& tx, const base::uuid& payment_id)
+{
+    return !tx.exec(select_chargeable, payment_id).empty();
+}
+
+void wake_subscription_of(db::transaction& tx, const base::uuid& order_id)
+{
+    tx.exec(update_woken, order_id);
+    tx.wake_after_commit(std::string(subscriptions_topic));
+}
+
+void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription_id, untracked_payment charge,
+    const events::cause& because)
+{
+    auto s = load_subscription_for_update(tx, subscription_id);
+    if (!tx.exec(select_credited, charge.account_id, charge.object_id).empty())
+        return;
+    if (!s.is_cancelled()) { // we may have been down when the subscription should have ended
+        const auto step = decide_renewal(load_renewal_state(tx, subscription_id));
+        if (step.action == renewal_action::cancel && step.reason != cancel_reason::payment_failed)
+            cancel_subscription(tx, subscription_id, step.reason, because);
+        s = find_subscription(tx, subscription_id).value();
+    }
+    if (s.is_cancelled() || charge.paid_at > s.renews_at - std::chrono::days(grace_days))
+        charge.order_id = open_next_period(tx, subscription_id);
+    if (s.is_cancelled()) {
+        const auto [from, to] = transition_for(order_trigger::cancelled);
+        tx.exec(cancel_expired_period, charge.order_id, from, to);
+    }
+    credit_untracked_payment(tx, charge, because);
+}
+
+bool restore_renewal_payment(db::transaction& tx, const provider_account& a, const base::uuid& order_id,
+    const provider_payment& listed)
+{
+    const auto payment_id = payment_id_from_reference(listed.reference);
+    const auto found = tx.exec(select_subscription_of_period, order_id, a.seller_id);
+    if (found.empty() || !payment_id || !listed.amount || listed.amount->parts <= 0)
+        return false;
+    const auto subscription_id = db::get<base::uuid>(found[0], "subscription_id");
+    load_subscription_for_update(tx, subscription_id);
+    if (!db::get<bool>(found[0], "has_order"))
+        open_next_period(tx, subscription_id);
+    tx.wake_after_commit(std::string(payments_topic));
+    const auto stored = tx.exec(insert_lost_payment, *payment_id, order_id, a.account_id,
+        listed.unpaid_id.empty() ? listed.object_id : listed.unpaid_id, listed.amount->parts,
+        to_string(listed.amount->currency), a.mode.is_test);
+    // The subscription's own attempt may have been stored since the caller looked.
+    return stored.affected_rows() > 0 || !tx.exec(select_same_payment, *payment_id, listed.object_id).empty();
+}
+
+} // namespace coursegate::billing

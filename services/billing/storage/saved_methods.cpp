@@ -1,0 +1,71 @@
+#include "storage/saved_methods.hpp"
+
+#include "storage/payments.hpp"
+#include "storage/provider_account_rows.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+constexpr db::statement insert_saved_method{"billing.add_saved_method",
+    "insert into billing.saved_methods (payment_id, token, release_at) values ($1, $2, now()) on conflict do nothing"};
+
+constexpr db::statement update_kept{
+    "billing.keep_saved_method", "update billing.saved_methods set release_at = null where payment_id = $1"};
+
+constexpr db::statement update_released{"billing.schedule_method_release",
+    "update billing.saved_methods set release_at = now() where payment_id = $1"};
+
+constexpr db::statement lease_releases{"billing.lease_method_releases", R"(
+    with due as (select payment_id from billing.saved_methods where release_at <= now()
+        order by release_at limit $1 for update skip locked),
+      taken as (update billing.saved_methods m set release_attempts = release_attempts + 1,
+          release_at = now() + least(interval '1 hour', interval '5 seconds' * 2 ^ least(release_attempts, 10))
+        from due where m.payment_id = due.payment_id returning m.*)
+    select t.payment_id, t.token, a.*
+    from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id))"};
+
+// Forgetting its token is the only way to revoke a card at YooKassa. A payment that the provider knows needs none.
+constexpr db::statement forget_charged_method{"billing.forget_charged_method", R"(
+    update billing.payments p set charged_method = ''
+    from billing.saved_methods m join billing.payments saved using (payment_id) join billing.orders first using (order_id)
+      join billing.orders o using (subscription_id)
+    where m.payment_id = $1 and p.order_id = o.order_id and p.charged_method = m.token and p.object_id is not null)"};
+
+constexpr db::statement delete_method{
+    "billing.delete_saved_method", "delete from billing.saved_methods where payment_id = $1"};
+
+} // namespace
+
+void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token)
+{
+    if (!token.empty())
+        tx.exec(insert_saved_method, payment_id, token);
+}
+
+void keep_saved_method(db::transaction& tx, const base::uuid& payment_id)
+{
+    tx.exec(update_kept, payment_id);
+}
+
+void schedule_method_release(db::transaction& tx, const base::uuid& payment_id)
+{
+    tx.exec(update_released, payment_id);
+    tx.wake_after_commit(std::string(subscriptions_topic));
+}
+
+std::vector<due_release> claim_due_releases(db::transaction& tx, const base::keyring& keys, int limit)
+{
+    std::vector<due_release> out;
+    for (const auto& r : tx.exec(lease_releases, limit))
+        out.push_back({read_provider_account(r, keys), db::get<base::uuid>(r, "payment_id"),
+            db::get<std::string>(r, "token")});
+    return out;
+}
+
+void delete_saved_method(db::transaction& tx, const base::uuid& payment_id)
+{
+    tx.exec(forget_charged_method, payment_id);
+    tx.exec(delete_method, payment_id);
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,32 @@
+// billing.saved_methods: the providers' tokens for charging a buyer again.
+//
+// A token is due to be revoked from the moment it is stored, unless a subscription keeps it in the same transaction. So
+// a payment that is refunded as a duplicate leaves nothing behind that could charge the buyer.
+#pragma once
+
+#include "clients/payment_provider.hpp"
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::billing {
+
+// Does nothing if `token` is empty.
+void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token);
+void keep_saved_method(db::transaction& tx, const base::uuid& payment_id);
+void schedule_method_release(db::transaction& tx, const base::uuid& payment_id);
+
+struct due_release
+{
+    provider_account account;
+    base::uuid payment_id{};
+    std::string token;
+};
+// Leases the tokens that are due. Each comes again, after a pause that grows to an hour, until it is deleted.
+std::vector<due_release> claim_due_releases(db::transaction& tx, const base::keyring& keys, int limit);
+void delete_saved_method(db::transaction& tx, const base::uuid& payment_id);
+
+} // namespace coursegate::billing

@@ -1,0 +1,94 @@
+#include "storage/subscription_notifications.hpp"
+
+#include "storage/order_sql_helpers.hpp"
+
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <stdexcept>
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+events::notice_wanted subscription_notification(db::transaction& tx, const subscription& s,
+    const std::string& what, std::string_view heading, std::string_view text)
+{
+    events::notice_wanted n(events::sender::reply(), s.user_id,
+        "subscription/" + base::to_string(s.subscription_id) + "/" + what, heading, text,
+        {{"title", s.title}, {"amount", format_money_for_user(tx, s.user_id, s.amount)}});
+    n.topic = events::topics::purchases;
+    n.course_id = s.course_id;
+    n.set_link(path_of_subscription(s.subscription_id), say("Manage subscription"));
+    return n;
+}
+
+} // namespace
+
+std::string path_of_subscription(const base::uuid& subscription_id)
+{
+    return "/purchases/" + base::to_string(subscription_id) + "/subscription";
+}
+
+void notify_upcoming_renewal(db::transaction& tx, const subscription& s)
+{
+    auto n = subscription_notification(tx, s, "reminder/" + base::to_iso8601(s.renews_at),
+        say("“{title}” renews soon"),
+        say("Next payment: {amount}, {when}. If you do not want to renew, cancel your subscription before then."));
+    n.times = {{"when", s.renews_at}};
+    n.until = s.renews_at;
+    outbox::add(tx, service, n);
+}
+
+void notify_renewal_failed(db::transaction& tx, const subscription& s, bool will_retry)
+{
+    const auto order_id = base::to_string(s.unpaid_order_id.value());
+    auto n = subscription_notification(tx, s, "failed/" + order_id, say("We could not renew “{title}”"),
+        will_retry
+            ? say("Your payment of {amount} did not go through. We will try again tomorrow, or you can pay another way. You keep your access until {when}.")
+            : say("Your payment of {amount} did not go through. Pay by {when} to keep your access."));
+    n.times = {{"when", s.grace_ends_at.value()}};
+    n.set_link("/purchases/" + order_id, say("Pay now"));
+    outbox::add(tx, service, n);
+}
+
+void notify_subscription_cancelled(db::transaction& tx, const subscription& s, const events::cause& because)
+{
+    const bool has_access = s.paid_until > base::now();
+    auto n = subscription_notification(tx, s, "cancelled", say("Your subscription to “{title}” is cancelled"),
+        has_access ? say("{why} You will not be charged again. You have access until {ends}.")
+                   : say("{why} You will not be charged again."));
+    static const texts::catalogue all;
+    n.values["why"] =
+        all.text(locale_of_user(tx, s.user_id).language, cancellation_explanation(s.reason.value()));
+    if (has_access)
+        n.times = {{"ends", *s.paid_until}};
+    outbox::add(tx, service, n, because);
+}
+
+std::string_view cancellation_explanation(cancel_reason why)
+{
+    switch (why) {
+    case cancel_reason::buyer:
+    case cancel_reason::erasure:
+        return say("You cancelled automatic renewal.");
+    case cancel_reason::seller:
+        return say("The seller cancelled automatic renewal.");
+    case cancel_reason::refund:
+        return say("A payment was refunded.");
+    case cancel_reason::dispute:
+        return say("A payment was disputed.");
+    case cancel_reason::goods_ended:
+        return say("The seller no longer offers this product.");
+    case cancel_reason::replaced:
+        return say("Another purchase has replaced this subscription.");
+    case cancel_reason::payment_failed:
+        return say("We did not receive the payment in time.");
+    case cancel_reason::method_revoked:
+        return say("Your saved payment method is no longer available.");
+    }
+    throw std::logic_error("billing: unknown reason for a cancellation");
+}
+
+} // namespace coursegate::billing

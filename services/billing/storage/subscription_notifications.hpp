@@ -1,0 +1,25 @@
+// What a subscriber is told. These messages cannot be turned off, because they are about the subscriber's money.
+//
+// The key of each begins with "subscription/<id>/"; telegram-bot adds its button to cancel to those that continue with
+// "reminder".
+#pragma once
+
+#include "storage/orders.hpp"
+#include "storage/subscriptions.hpp"
+
+#include "coursegate/events/notice_wanted.hpp"
+
+namespace coursegate::billing {
+
+// "/purchases/<id>/subscription"
+std::string path_of_subscription(const base::uuid& subscription_id);
+
+void notify_upcoming_renewal(db::transaction& tx, const subscription& s);
+// `s` is past due.
+void notify_renewal_failed(db::transaction& tx, const subscription& s, bool will_retry);
+void notify_subscription_cancelled(db::transaction& tx, const subscription& s, const events::cause& because);
+
+// A translatable sentence for the buyer.
+std::string_view cancellation_explanation(cancel_reason why);
+
+} // namespace coursegate::billing

@@ -1,0 +1,220 @@
+#include "storage/subscriptions.hpp"
+
+#include "storage/order_sql_helpers.hpp"
+#include "storage/provider_account_rows.hpp"
+#include "storage/saved_methods.hpp"
+#include "storage/subscription_notifications.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/request_error.hpp"
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(subscription, (),
+    (subscription_id, seller_id, product_id, user_id, course_id, email, title, term, provider, is_test, state,
+        created_at, renews_at, paid_until, unpaid_order_id, grace_ends_at, cancelled_at))
+BOOST_DESCRIBE_STRUCT(subscription_totals, (), (subscribers, past_due, recently_cancelled))
+
+namespace {
+
+constexpr db::statement select_subscription{
+    "billing.subscription", "select * from billing.v_subscriptions where subscription_id = $1"};
+
+constexpr db::statement select_buyer_subscriptions{"billing.subscriptions_of_buyer",
+    "select * from billing.v_subscriptions where user_id = $1 and state <> 'cancelled' order by renews_at, subscription_id"};
+
+constexpr db::statement lock_subscription{"billing.lock_subscription",
+    "select from billing.subscriptions where subscription_id = $1 for no key update"};
+
+constexpr db::statement select_renewing_providers{"billing.renewing_providers",
+    "select provider from billing.provider_accounts where seller_id = $1 and renewal = 'on'"};
+
+// Telegram charges 30 days after its own last charge, whatever the buyer has paid for.
+constexpr db::statement select_paid_period{"billing.paid_period", R"(
+    select coalesce(o.subscription_id, o.order_id) as subscription_id, coalesce(o.period, 1) as period, o.ends_at,
+      (select m.payment_id from billing.payments p join billing.saved_methods m using (payment_id)
+       where p.order_id = $1 and m.release_attempts = 0 order by p.succeeded_at limit 1 for update of m) as payment_id,
+      (select min(s.paid_at) from billing.payments p join telegram.v_star_payments s on s.charge_id = p.object_id
+       where p.order_id = $1 and p.currency = 'XTR') as stars_paid_at
+    from billing.orders o where order_id = $1)"};
+
+// The buyer may have cancelled in Telegram before we credited the first payment.
+constexpr db::statement insert_subscription{"billing.begin_subscription", R"(
+    with first as (update billing.orders set subscription_id = order_id, period = 1 where order_id = $1)
+    insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, due_at, lost_cancel_reason)
+    values ($1, $2, $3, $4, now(),
+      (select 'buyer' from telegram.v_star_invoices where payment_id = $2 and cancelled_at is not null)))"};
+
+constexpr db::statement update_period{"billing.advance_subscription", R"(
+    update billing.subscriptions set state = 'active', period = $2, payment_id = coalesce($3, payment_id), paid_until = $4,
+      renews_at = $5, is_reminded = false, grace_days_left = 0, retry_at = null, due_at = now()
+    where subscription_id = $1)"};
+
+constexpr db::statement select_method_payment{"billing.method_of_subscription",
+    "select payment_id from billing.subscriptions where subscription_id = $1"};
+
+constexpr db::statement update_cancelled{"billing.cancel_subscription", R"(
+    update billing.subscriptions set state = 'cancelled', cancel_reason = $2, cancelled_at = now(), due_at = null
+    where subscription_id = $1 returning payment_id, period < lost_period as has_lost_payment)"};
+
+constexpr db::statement close_unpaid_period{"billing.close_unpaid_period", R"(
+    update billing.orders set state = $3, expires_at = least(expires_at, now())
+    where subscription_id = $1 and state = any ($2) returning order_id)"};
+
+// Returns the courses in which the buyer's access changes.
+constexpr db::statement update_extension{"billing.extend_access", R"(
+    with changed as (update billing.orders set grace_until = $2
+        where subscription_id = $1 and grace_until is distinct from $2::timestamptz
+          and ($2 is null or period = (select period from billing.subscriptions where subscription_id = $1))
+        returning order_id, user_id, contents, coalesce(grace_until, ends_at) as until),
+      entitled as (update billing.entitlements e set until = c.until from changed c where e.order_id = c.order_id)
+    select distinct user_id, c.course_id from changed, jsonb_to_recordset(contents) as c(course_id bigint))"};
+
+constexpr db::statement select_seller_subscriptions{"billing.subscriptions_of_seller", R"(
+    select * from billing.v_subscriptions where seller_id = $1 and state = $2
+    order by coalesce(cancelled_at, created_at) desc, subscription_id offset $3 limit $4)"};
+
+constexpr db::statement count_subscriptions{"billing.count_subscriptions", R"(
+    select count(distinct user_id) filter (where state <> 'cancelled') as subscribers,
+      count(*) filter (where state = 'past_due') as past_due,
+      count(*) filter (where cancelled_at > now() - interval '30 days') as recently_cancelled
+    from billing.v_subscriptions where seller_id = $1)"};
+
+constexpr db::statement sum_monthly_revenue{"billing.monthly_recurring_revenue", R"(
+    select currency, round(sum(amount / case term when 'year' then 12.0 else 1 end))::bigint as amount
+    from billing.v_subscriptions where seller_id = $1 and state <> 'cancelled' group by currency order by count(*) desc, currency)"};
+
+std::vector<subscription> read_subscriptions(const pqxx::result& rows)
+{
+    std::vector<subscription> out;
+    for (const auto& r : rows) {
+        auto& one = out.emplace_back(db::read<subscription>(r));
+        one.amount = read_money(r, "amount", "currency").value();
+        if (const auto why = db::get_optional<std::string>(r, "cancel_reason"))
+            one.reason = parse_cancel_reason(*why);
+    }
+    return out;
+}
+
+} // namespace
+
+std::optional<subscription> find_subscription(db::transaction& tx, const base::uuid& subscription_id)
+{
+    auto found = read_subscriptions(tx.exec(select_subscription, subscription_id));
+    return found.empty() ? std::nullopt : std::optional(std::move(found.front()));
+}
+
+std::vector<subscription> list_buyer_subscriptions(db::transaction& tx, const base::uuid& user_id)
+{
+    return read_subscriptions(tx.exec(select_buyer_subscriptions, user_id));
+}
+
+subscription load_subscription_for_update(db::transaction& tx, const base::uuid& subscription_id)
+{
+    if (const auto first = find_order(tx, subscription_id))
+        lock_buyer_orders(tx, first->user_id);
+    if (tx.exec(lock_subscription, subscription_id).empty())
+        throw site::not_found("Subscription not found.", "id");
+    return find_subscription(tx, subscription_id).value();
+}
+
+std::vector<std::string> list_renewing_providers(db::transaction& tx, const base::uuid& seller_id)
+{
+    return db::column<std::string>(tx.exec(select_renewing_providers, seller_id), "provider");
+}
+
+std::optional<subscription> record_paid_period(
+    db::transaction& tx, const base::uuid& order_id, const events::cause& because)
+{
+    const auto r = tx.exec(select_paid_period, order_id)[0];
+    const auto id = db::get<base::uuid>(r, "subscription_id");
+    const auto method = db::get_optional<base::uuid>(r, "payment_id");
+    const auto ends_at = db::get<base::time_point>(r, "ends_at");
+    const auto stars_paid_at = db::get_optional<base::time_point>(r, "stars_paid_at");
+    const base::time_point renews_at =
+        stars_paid_at ? *stars_paid_at + star_period : ends_at - charge_lead_time;
+    if (id == order_id) {
+        if (!method)
+            return std::nullopt;
+        tx.exec(insert_subscription, id, *method, ends_at, renews_at);
+    }
+    else {
+        if (load_subscription_for_update(tx, id)
+                .is_cancelled()) // the buyer has paid by hand after the grace period
+            return std::nullopt;
+        if (method)
+            schedule_method_release(
+                tx, db::get<base::uuid>(tx.exec(select_method_payment, id)[0], "payment_id"));
+        set_extended_access(tx, id, std::nullopt, because);
+        tx.exec(update_period, id, db::get<int>(r, "period"), method, ends_at, renews_at);
+    }
+    if (method)
+        keep_saved_method(tx, *method);
+    return find_subscription(tx, id);
+}
+
+bool cancel_subscription(
+    db::transaction& tx, const base::uuid& subscription_id, cancel_reason why, const events::cause& because)
+{
+    if (load_subscription_for_update(tx, subscription_id).is_cancelled())
+        return false;
+    const auto cancelled = tx.exec(update_cancelled, subscription_id, to_string(why));
+    schedule_method_release(tx, db::get<base::uuid>(cancelled[0], "payment_id"));
+    set_extended_access(tx, subscription_id, std::nullopt, because);
+    // An expired order still accepts late money, such as a transfer that the buyer sent on the last day of grace.
+    const bool accepts_money =
+        why == cancel_reason::payment_failed || db::get<bool>(cancelled[0], "has_lost_payment");
+    const auto [from, to] =
+        transition_for(accepts_money ? order_trigger::timed_out : order_trigger::cancelled);
+    for (const auto& order_id : read_order_ids(tx.exec(close_unpaid_period, subscription_id, from, to)))
+        settle_order(tx, order_id, because);
+    if (why != cancel_reason::erasure)
+        notify_subscription_cancelled(tx, find_subscription(tx, subscription_id).value(), because);
+    return true;
+}
+
+void cancel_subscription_of(
+    db::transaction& tx, const order& o, cancel_reason why, const events::cause& because)
+{
+    // The first order of a deleted buyer, and with it the subscription, is purged before the later ones.
+    if (o.subscription_id && find_subscription(tx, *o.subscription_id))
+        cancel_subscription(tx, *o.subscription_id, why, because);
+}
+
+void cancel_subscription_as_seller(
+    db::transaction& tx, const site::actor& by, const base::uuid& subscription_id)
+{
+    if (!cancel_subscription(tx, subscription_id, cancel_reason::seller, site::cause_of(by)))
+        return;
+    const auto first = find_order(tx, subscription_id).value();
+    site::write_audit(tx, service, by, "order.cancel_subscription",
+        seller_audit_target(tx, first.seller_id, "order/" + std::to_string(first.number)), nullptr,
+        {{"title", first.title}});
+}
+
+void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
+    std::optional<base::time_point> until, const events::cause& because)
+{
+    std::vector<events::envelope> news;
+    for (const auto& r : tx.exec(update_extension, subscription_id, until))
+        news.push_back(entitlement_changed_event(
+            db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id"), because));
+    outbox::add_envelopes(tx, news);
+}
+
+std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& s)
+{
+    return read_subscriptions(tx.exec(select_seller_subscriptions, s.seller_id, s.state, s.skip, s.limit));
+}
+
+subscription_totals load_subscription_totals(db::transaction& tx, const base::uuid& seller_id)
+{
+    auto out = db::read<subscription_totals>(tx.exec(count_subscriptions, seller_id)[0]);
+    for (const auto& r : tx.exec(sum_monthly_revenue, seller_id))
+        out.monthly_revenue.push_back(read_money(r, "amount", "currency").value());
+    return out;
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,100 @@
+// billing.subscriptions: how a subscription begins, is paid and is cancelled. storage/renewals.hpp charges it.
+//
+// Each change is part of the caller's transaction, together with its notification. The order of locks is: the buyer's
+// orders, the subscription, the seller's stocks.
+#pragma once
+
+#include "domain/money.hpp"
+#include "domain/renewal_decision.hpp"
+#include "storage/orders.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/events/envelope.hpp"
+#include "coursegate/site/actor.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::billing {
+
+// A row of billing.v_subscriptions.
+struct subscription
+{
+    base::uuid subscription_id{}; // that of its first order
+    base::uuid seller_id{};
+    base::uuid product_id{};
+    base::uuid user_id{};
+    std::int64_t course_id = 0; // the first one of its contents
+    std::string email;
+    std::string title;
+    std::string term; // "month", "year", or "days" for Telegram's 30
+    money amount;     // of each renewal
+    std::string provider;
+    bool is_test = false;
+    std::string state; // "active", "past_due", "cancelled"
+    base::time_point created_at{};
+    base::time_point renews_at{};
+    std::optional<base::time_point> paid_until{};
+    std::optional<base::uuid> unpaid_order_id{};     // while it is past due
+    std::optional<base::time_point> grace_ends_at{}; // likewise
+    std::optional<base::time_point> cancelled_at{};
+    std::optional<cancel_reason> reason{};
+
+    bool is_cancelled() const { return state == "cancelled"; }
+};
+
+std::optional<subscription> find_subscription(db::transaction& tx, const base::uuid& subscription_id);
+// Those that are not cancelled, the next renewal first.
+std::vector<subscription> list_buyer_subscriptions(db::transaction& tx, const base::uuid& user_id);
+// Locks the buyer's orders and the subscription. Throws `request_error` (not_found).
+subscription load_subscription_for_update(db::transaction& tx, const base::uuid& subscription_id);
+
+// The providers with which the seller offers automatic renewal.
+std::vector<std::string> list_renewing_providers(db::transaction& tx, const base::uuid& seller_id);
+
+// Call when an order with the buyer's consent has just been paid. A first order begins a subscription if its payment
+// has saved a method; a later one advances its subscription, which adopts a newly saved method. Returns the
+// subscription, unless there is none or it is cancelled.
+std::optional<subscription> record_paid_period(
+    db::transaction& tx, const base::uuid& order_id, const events::cause& because);
+
+// Ends the renewal and any grace period, and has the saved method revoked at the provider. Access lasts to the end of
+// the paid period. Money that still arrives for the next period is refunded. False: it was cancelled before.
+bool cancel_subscription(db::transaction& tx, const base::uuid& subscription_id, cancel_reason why,
+    const events::cause& because = {});
+// The same for the order's subscription, if it has one.
+void cancel_subscription_of(
+    db::transaction& tx, const order& o, cancel_reason why, const events::cause& because = {});
+// The same with an entry in the audit log.
+void cancel_subscription_as_seller(
+    db::transaction& tx, const site::actor& by, const base::uuid& subscription_id);
+
+// Lets the access of the subscription's last paid order last until `until`; nothing: until its paid period ends.
+void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
+    std::optional<base::time_point> until, const events::cause& because = {});
+
+// ---- The seller's view ----
+
+struct subscription_search
+{
+    base::uuid seller_id{};
+    std::string state;
+    int skip = 0;
+    int limit = 50;
+};
+// The latest cancellation or start first.
+std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& s);
+
+struct subscription_totals
+{
+    int subscribers = 0; // people whose subscription is active or past due
+    int past_due = 0;
+    int recently_cancelled = 0;         // within 30 days
+    std::vector<money> monthly_revenue; // one for each currency; a yearly price counts as a twelfth
+};
+subscription_totals load_subscription_totals(db::transaction& tx, const base::uuid& seller_id);
+
+} // namespace coursegate::billing

@@ -1,0 +1,99 @@
+#include "domain/renewal_decision.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate;
+using namespace coursegate::billing;
+using namespace std::chrono_literals;
+
+namespace {
+
+const base::time_point renewal_day = std::chrono::sys_days(std::chrono::year(2027) / 3 / 10);
+
+// A card subscription at `from_renewal`, whose reminder is sent once that is due.
+renewal_state subscription_at(base::duration from_renewal)
+{
+    renewal_state s;
+    s.now = renewal_day + from_renewal;
+    s.renews_at = renewal_day;
+    s.access_until = renewal_day + 240h;
+    s.is_reminded = from_renewal > -72h;
+    return s;
+}
+
+} // namespace
+
+TEST_CASE("a purchase can renew only where its provider can repeat the price")
+{
+    const money price{1500'00, currency::rub}, stars{10'000, currency::stars};
+    CHECK(can_renew("yookassa", "year", price, {1'00, currency::rub}));
+    CHECK_FALSE(can_renew("yookassa", "month", price, {0, currency::rub})); // no payment saves a card
+    CHECK_FALSE(can_renew("yookassa", "month", {800'000'00, currency::rub}, price));
+    CHECK_FALSE(can_renew("yookassa", "days", price, price));
+    CHECK_FALSE(can_renew("transfer", "month", price, price));
+    CHECK(can_renew("stars", "month", stars, stars));
+    CHECK_FALSE(can_renew("stars", "year", stars, stars));
+    CHECK_FALSE(can_renew("stars", "month", stars, {9'000, currency::stars}));
+    CHECK_FALSE(can_renew("stars", "month", {10'001, currency::stars}, {10'001, currency::stars}));
+}
+
+TEST_CASE("only a temporary decline is retried")
+{
+    CHECK(classify_decline("insufficient_funds") == charge_status::declined);
+    CHECK(classify_decline("permission_revoked") == charge_status::revoked);
+    for (const auto* reason :
+        {"stolen_card", "card_expired", "authentication_required", "do_not_try_again", "new"})
+        CHECK(classify_decline(reason) == charge_status::declined_for_good);
+}
+
+TEST_CASE("a reminder comes before every charge, a week ahead for a year")
+{
+    auto s = subscription_at(-100h);
+    CHECK(decide_renewal(s).wait_until == renewal_day - 72h);
+    s.is_yearly = true;
+    CHECK(decide_renewal(s).action == renewal_action::remind);
+    s = subscription_at(100h);
+    CHECK(decide_renewal(s).action == renewal_action::charge);
+    s.is_reminded = false;
+    CHECK(decide_renewal(s).action == renewal_action::remind);
+}
+
+TEST_CASE("a product may be withdrawn for a while between two renewals")
+{
+    auto s = subscription_at(-100h);
+    s.have_goods_ended = true;
+    CHECK(decide_renewal(s).action == renewal_action::wait);
+    s.now = renewal_day - 72h;
+    CHECK(decide_renewal(s).reason == cancel_reason::goods_ended);
+}
+
+TEST_CASE("goods that cannot be delivered are not charged for")
+{
+    auto s = subscription_at(1h);
+    s.is_paused = true;
+    CHECK(decide_renewal(s).action == renewal_action::wait);
+    s.now += 72h;
+    CHECK(decide_renewal(s).reason == cancel_reason::goods_ended);
+    s.now = renewal_day - 1h;
+    s.is_charged_by_provider = true;
+    CHECK(decide_renewal(s).reason == cancel_reason::goods_ended);
+}
+
+TEST_CASE("a charge with an unknown outcome keeps access and uses no grace")
+{
+    auto s = subscription_at(300h);
+    s.charge = charge_status::pending;
+    s.is_past_due = true;
+    CHECK(decide_renewal(s).action == renewal_action::extend_access);
+    s.access_until = s.now + 72h;
+    CHECK(decide_renewal(s).action == renewal_action::wait);
+    s.charge = charge_status::declined;
+    CHECK(decide_renewal(s).reason == cancel_reason::payment_failed);
+}
+
+TEST_CASE("a cancellation that a restore has undone comes before a due charge")
+{
+    auto s = subscription_at(1h);
+    s.lost_cancellation = cancel_reason::seller;
+    CHECK(decide_renewal(s).reason == cancel_reason::seller);
+}

@@ -1,0 +1,117 @@
+// /subscriptions: what renews and when, and cancellation in two taps.
+#include "integrations/billing/storage/subscriptions.hpp"
+
+#include "clients/gateway_client.hpp"
+#include "domain/callback_data.hpp"
+#include "handlers/conversation/formatting.hpp"
+#include "handlers/conversation/site_links.hpp"
+#include "handlers/students/menu.hpp"
+#include "handlers/students/screens.hpp"
+#include "integrations/billing/handlers/screens.hpp"
+
+#include <algorithm>
+
+namespace coursegate::telegram_bot {
+namespace {
+
+using texts::say;
+
+constexpr std::size_t max_listed_subscriptions = 10; // a message has 4,096 characters; the site lists all
+
+std::string cancellation_data(const base::uuid& subscription_id)
+{
+    return "renewal_" + encode_short_uuid(subscription_id);
+}
+
+std::string subscription_status_html(const update_context& t, const buyer_subscription& s)
+{
+    const auto amount = base::format_money(s.amount, t.tr.language());
+    if (s.grace_ends_at)
+        return translate_html(t.tr,
+            say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
+            {{"amount", amount}, {"when", t.tr.format_event_time(*s.grace_ends_at)}});
+    return translate_html(t.tr, say("Next payment: {amount} on {day}."),
+        {{"amount", amount}, {"day", t.tr.format_day(s.renews_at)}});
+}
+
+message subscriptions_message(
+    const bot_context& ctx, const update_context& t, std::vector<buyer_subscription> all)
+{
+    message out{bold_title_html(t.tr.text(say("Subscriptions")))};
+    if (all.empty())
+        out.html += "\n" + translate_html(t.tr, say("You have no active subscriptions."));
+    all.resize(std::min(all.size(), max_listed_subscriptions));
+    for (const auto& s : all) {
+        const auto title = truncate_text(s.title, 30);
+        out.html +=
+            "\n\n" + bold_title_html(truncate_text(s.title, 100)) + "\n" + subscription_status_html(t, s);
+        if (s.unpaid_order_id && !ctx.site.empty())
+            out.rows.push_back({site_page_button(ctx, "/purchases/" + base::to_string(*s.unpaid_order_id),
+                t.tr.text(say("Pay now")) + " · " + title)});
+        out.rows.push_back({callback_button(
+            t.tr.text(say("Cancel “{title}”"), {{"title", title}}), cancellation_data(s.subscription_id))});
+    }
+    if (!ctx.site.empty())
+        out.rows.push_back({site_page_button(ctx, "/purchases", t.tr.text(say("All purchases")))});
+    out.rows.push_back({home_button(t)});
+    return out;
+}
+
+message cancellation_question(const update_context& t, const buyer_subscription& s)
+{
+    message out{translate_html(
+        t.tr, say("Cancel your subscription to “{title}”?"), {{"title", truncate_text(s.title, 100)}})};
+    out.html +=
+        "\n" + (s.paid_until > t.tr.now()
+                       ? translate_html(t.tr, say("If you cancel, you keep your access until {ends}."),
+                             {{"ends", t.tr.format_last_day(*s.paid_until)}})
+                       : translate_html(t.tr, say("If you cancel, your access ends now.")));
+    out.rows.push_back({callback_button(
+        t.tr.text(say("Cancel subscription")), cancellation_data(s.subscription_id) + "_yes")});
+    out.rows.push_back({callback_button(t.tr.text(say("Keep subscription")), "renewal")});
+    return out;
+}
+
+} // namespace
+
+// A cancellation is idempotent. After a crash that follows it, the person gets the list without that subscription.
+async::task<response> show_subscriptions(bot_context& ctx, const update_context& t)
+{
+    if (t.update.is_group)
+        co_return private_chat_only_reply(t);
+    if (!t.account)
+        co_return co_await show_link_options(ctx, t);
+    const auto query = [&](db::transaction& tx) { return read_buyer_subscriptions(tx, t.account->user_id); };
+    const auto all = co_await ctx.db.read_once(query);
+    const callback_args pressed(t.update.data);
+    const auto chosen = std::ranges::find(
+        all, pressed.uuid_at(1).value_or(base::uuid{}), &buyer_subscription::subscription_id);
+    if (chosen == all.end())
+        co_return response::edit_or_send(t, subscriptions_message(ctx, t, all));
+    if (pressed.string_at(2) != "yes")
+        co_return response::edit_or_send(t, cancellation_question(t, *chosen));
+
+    gateway_call call;
+    call.method = "DELETE";
+    call.path = "/v1/me/subscriptions/" + base::to_string(chosen->subscription_id);
+    call.actor_id = t.account->user_id;
+    const auto api_response = co_await ctx.gateway.call(std::move(call));
+    message out{
+        translate_html(t.tr, api_response.is_ok() ? say("Subscription cancelled")
+                                                  : say("Something went wrong. Try again in a minute."))};
+    out.rows.push_back({callback_button("← " + t.tr.text(say("Subscriptions")), "renewal")});
+    co_return response::edit_or_send(t, std::move(out));
+}
+
+// billing's key is "subscription/<id>/reminder/<time>".
+void add_cancel_subscription_button(const texts::localizer& tr, std::string_view fact, message& m)
+{
+    constexpr std::string_view prefix = "subscription/";
+    const auto end = fact.find("/reminder/");
+    if (!fact.starts_with(prefix) || end == fact.npos || end < prefix.size())
+        return;
+    if (const auto id = base::parse_uuid(fact.substr(prefix.size(), end - prefix.size())))
+        m.rows.push_back({callback_button(tr.text(say("Cancel subscription")), cancellation_data(*id))});
+}
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,66 @@
+// renewals.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_renewals.py.
+import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
+import { assertAccessibleOn } from './axe.mjs';
+import { onEachScreen } from './browser.mjs';
+import { layoutFaults } from './layout.mjs';
+import { signInByLink } from './sign_in.mjs';
+
+const [site, images, what] = process.argv.slice(2);
+const { product, sandbox, people } = JSON.parse(what);
+await mkdir(images, { recursive: true });
+
+await onEachScreen(site, async (page, screen) => {
+  async function look(name) {
+    await assertAccessibleOn(screen, page, name);
+    // The tabs of staff pages scroll sideways, which counts as cut off.
+    if (!name.startsWith('seller')) assert.deepEqual(await layoutFaults(page), [], `${screen}, ${name}`);
+    await page.screenshot({ path: `${images}/renewal-${name}-${screen}.png`, scale: 'css', fullPage: true });
+  }
+  async function signInAs(who, path) {
+    await page.goto('about:blank');
+    await page.context().clearCookies();
+    await signInByLink(page, site, people[screen][who]);
+    await page.goto(site + path);
+  }
+
+  await signInAs('buyer', `/shop/${product}`);
+  const consent = page.getByLabel('Renew automatically');
+  assert.equal(await consent.isChecked(), false);
+  await page.getByText(/\$20 a month, next payment on \d+ \w+ \d{4}/).waitFor();
+  await consent.check();
+  await look('checkout');
+  await page.getByText('Other payment methods').click();
+  await page.getByText(/1.500.* a month, next payment on/).waitFor();
+  await page.locator('#order button[value^=yookassa]').click();
+  await page.waitForURL(`${sandbox}/**`);
+  await page.locator('#pay').click();
+  await page.getByRole('heading', { name: 'Payment successful' }).waitFor();
+  await page.getByText(/^Next payment:/).waitFor();
+  await look('paid');
+
+  await page.goto(`${site}/purchases`);
+  await look('purchases');
+  await page.getByRole('link', { name: /^Manage or cancel/ }).click();
+  await look('subscription');
+  await page.getByRole('button', { name: 'Cancel subscription' }).click();
+  await page.getByRole('heading', { name: 'Subscription cancelled' }).waitFor();
+  await page.getByText('Access until').waitFor();
+  await look('cancelled');
+
+  await signInAs('failing', '/purchases');
+  await look('past-due');
+  await page.getByRole('link', { name: /^Pay / }).click();
+  await page.getByText(/insufficient funds.*Payment is due by/).waitFor();
+  await look('failed');
+
+  await signInAs('author', '/admin/sales/subscriptions?state=past_due');
+  const tile = (name) => page.locator('.tile', { hasText: name }).locator('strong').innerText();
+  assert.equal(await tile('Subscribers'), '1');
+  assert.match(await tile('Monthly recurring revenue'), /1.500/);
+  assert.equal(await tile('Cancellations in 30 days'), screen === 'desk' ? '1' : '2');
+  await look('seller');
+  await page.getByRole('link', { name: 'Python club' }).click();
+  await page.getByText('End this subscription').click();
+  await look('seller-order');
+}, [], [sandbox]);

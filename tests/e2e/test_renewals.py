@@ -1,0 +1,321 @@
+"""Automatic renewal with each provider, while the clock runs through months. The tests share one shop and one clock.
+integration/test_renewal_year.py adds faults."""
+import pytest
+
+from support.node import SCREENSHOTS, run_node
+from support.renewals import AUTHOR, DAY, HOUR, PRICES, renewal_shop, text_of
+from support.world import COURSE, eventually
+from visitor import Refused
+
+
+@pytest.fixture(scope="module")
+def running_shop():
+    with renewal_shop("renewals") as new:
+        yield new
+
+
+@pytest.fixture
+def shop(running_shop):
+    """Each test has products of its own, whose end also ends the test's subscriptions. It begins on the
+    morning of the first day of a month that is as long as Telegram's period."""
+    start = running_shop.now().replace(hour=9, minute=0) + DAY
+    while start.day != 1 or start.month not in (4, 6, 9, 11):
+        start += DAY
+    running_shop.jump_to(start)
+    running_shop.settle()
+    running_shop.product = running_shop.add_product("Python club")
+    yield running_shop
+    running_shop.world.sql("update billing.products set state = 'withdrawn'")
+
+
+def charges_of(shop, who):
+    """The states of the charges that billing has started."""
+    started = """select p.state from billing.payments p join billing.orders using (order_id)
+        where subscription_id = %s and charged_method is not null order by p.created_at"""
+    return [state for state, in shop.world.sql(started, who.order)]
+
+
+def test_buyer_and_seller_in_the_browser(shop):
+    failing = shop.subscribe("yookassa")
+    shop.decline(failing, "insufficient_funds")
+    shop.run_until(shop.state(failing).renews_at + 4 * HOUR)
+    people = {
+        screen: {"buyer": shop.add_buyer("yookassa").email, "failing": failing.email, "author": AUTHOR}
+        for screen in ("desk", "phone")
+    }
+    what = {"product": shop.product, "sandbox": shop.world.sandbox_url, "people": people}
+    run_node("renewals.mjs", shop.world.gateway_url, SCREENSHOTS, what)
+
+
+def test_each_provider_renews_at_the_agreed_price_until_cancelled(shop):
+    everybody = [shop.subscribe(provider) for provider in PRICES]
+    once = shop.add_buyer("stripe")
+    shop.pay(once, single := shop.order(once))
+    shop.wait_until_paid(single)
+    for who in everybody:
+        who.phone.wait_for_message("You now have access", "Next payment:")
+    expiring = {user for user, in shop.world.sql("select user_id from accounts.personal_access_ends")}
+    assert once.user_id in expiring and not expiring & {who.user_id for who in everybody}
+    dearer = [{"currency": currency, "amount": "900"} for currency, _ in PRICES.values()]
+    shop.add_product("Python club", shop.product, prices=dearer)
+
+    shop.run_until(shop.now() + 33 * DAY)
+    assert not shop.has_access(once)
+    for who in everybody:
+        first, second = shop.periods(who)
+        assert (second[1], second[2]) == (PRICES[who.provider][1], first[3])
+        assert shop.has_access(who)
+        reminder = who.phone.wait_for_message("renews soon", "Next payment:")
+        assert who.phone.wait_for_message("is renewed")["message_id"] > reminder["message_id"]
+        assert not any("expires soon" in m.get("text", "") for m in who.phone.messages())
+
+        who.phone.press(reminder, "renewal_")  # the first tap
+        question = who.phone.wait_for_edit(reminder, "you keep your access until")
+        who.phone.press(question, "renewal_")
+        who.phone.wait_for_message("is cancelled", "You have access until")
+        assert shop.has_access(who)
+
+    shop.settle()
+    before = shop.provider_payments()
+    shop.run_until(shop.now() + 33 * DAY)
+    assert shop.provider_payments() == before
+    assert not any(shop.has_access(who) for who in everybody)
+    tokens = "select from billing.payments join billing.orders using (order_id) where product_id = %s and charged_method <> ''"
+    assert not shop.world.sql(tokens, shop.product)
+    shop.assert_ledgers_agree()
+
+
+def test_failed_charge_has_three_days_of_grace(shop):
+    recovers, never, expired, pays, no_stars = (
+        shop.subscribe(provider) for provider in ("stripe", "yookassa", "stripe", "yookassa", "stars")
+    )
+    revokes = shop.subscribe("yookassa")
+    for who in (recovers, never, pays, no_stars):
+        shop.decline(who, "insufficient_funds")
+    shop.decline(expired, "expired_card")
+    shop.decline(revokes, "permission_revoked")
+    due = shop.state(never).renews_at
+
+    shop.run_until(due + 6 * HOUR)
+    assert shop.state(revokes).cancel_reason == "method_revoked"
+    failure = never.phone.wait_for_message("We could not renew", "try again tomorrow")
+    assert never.phone.button(failure, "/app/purchases/").endswith(shop.state(never).unpaid_order_id)
+    expired.phone.wait_for_message("We could not renew", "Pay by")
+    no_stars.phone.wait_for_message("We could not renew", "Pay by")
+    shop.decline(recovers, "")
+    shop.pay_by_hand(pays)
+
+    shop.run_until(due + 2 * DAY + 23 * HOUR)
+    assert all(shop.has_access(who) for who in (recovers, never, expired, pays))
+    unlocked = "select from access.v_grants where user_id = %s and state = 'confirmed' and revoked_by is null"
+    assert shop.world.sql(unlocked, never.user_id)
+
+    shop.run_until(due + 4 * DAY)
+    assert charges_of(shop, recovers) == ["cancelled", "succeeded"]
+    assert charges_of(shop, never) == ["cancelled"] * 4
+    assert charges_of(shop, expired) == ["cancelled"]
+    for who in (never, expired, no_stars):
+        assert shop.state(who).cancel_reason == "payment_failed" and not shop.has_access(who)
+
+    shop.run_until(due + 33 * DAY)  # the card with which the buyer paid by hand is the saved one now
+    assert charges_of(shop, pays) == ["cancelled", "succeeded"]
+    assert len(shop.periods(pays)) == len(shop.periods(recovers)) == 3
+
+
+@pytest.mark.long("renewals")
+def test_renewal_follows_what_has_changed_since_the_last_one(shop):
+    lesson, course = [{"course_id": COURSE, "lesson_id": shop.lesson}], [{"course_id": COURSE}]
+    narrowed, widened = shop.subscribe("stripe"), shop.subscribe(
+        "stripe", small := shop.add_product("Small", contents=lesson)
+    )
+    rejected, late = shop.subscribe("yookassa", small), shop.subscribe("yookassa", small)
+    shop.add_product("Python club", shop.product, contents=lesson)
+    shop.add_product("Small", small)
+    (token,) = shop.world.sql(
+        "select token from billing.saved_methods join billing.payments using (payment_id) where order_id = %s",
+        rejected.order,
+    )[0]
+    shop.world.control("POST", "/faults", {"target": "yookassa", "kind": "status_404", "share": 1, "body_has": token})
+    shop.decline(late, "expired_card")
+    shop.run_until(shop.state(late).renews_at - HOUR)
+    shop.jump_to(shop.now() + 4 * HOUR)
+    eventually(60, "the charge is rejected", lambda: charges_of(shop, rejected) == ["asked"])
+    eventually(60, "the card is declined", lambda: shop.state(late).state == "past_due")
+    assert shop.state(rejected).state == "active"
+    shop.jump_to(shop.now() + 25 * HOUR)
+    shop.settle()
+    for who in (narrowed, widened):
+        assert shop.world.sql("select contents from billing.orders where order_id = %s", shop.periods(who)[1][0]) == [
+            (course,)
+        ]
+    rejected.phone.wait_for_message("We could not renew", "Pay by")
+
+    # A transfer is confirmed after the grace period, when the buyer has bought the same time again.
+    author, transfer = shop.visit(AUTHOR), "/admin/sales/money/transfer"
+    author.send(transfer, transfer, details="Account 1", receipts="nobody", **{"in-RUB": "on"})
+    unpaid = shop.state(late).unpaid_order_id
+    page = shop.visit(late.email).get(f"/purchases/{unpaid}")
+    assert "One payment, without automatic renewal" in page
+    shop.visit(late.email).send(f"/purchases/{unpaid}", f"/purchases/{unpaid}/pay", way="transfer")
+    shop.run_until(shop.now() + 4 * DAY)
+    shop.pay(late, again := shop.order(late, small))
+    shop.wait_until_paid(again)
+    author = shop.visit(AUTHOR)
+    author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/arrived")
+    late.phone.wait_for_message("You already own")
+    shop.settle()
+    author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/returned", what="sent", proof="1")
+    author.send(transfer, f"{transfer}/state", state="off")
+
+
+def test_what_else_ends_a_subscription(shop):
+    ended = {
+        "seller": shop.subscribe("yookassa"),
+        "refund": shop.subscribe("stars"),
+        "dispute": shop.subscribe("stripe"),
+        "erasure": shop.subscribe("stars"),
+        "buyer": shop.subscribe("stars"),
+        "replaced": shop.subscribe("yookassa"),
+        "goods_ended": shop.subscribe("stars", withdrawn := shop.add_product("Old club")),
+    }
+    gifted = shop.subscribe("stripe")
+    shop.cancel_as_seller(ended["seller"])
+    shop.refund(ended["refund"])
+    shop.world.control("POST", f"/payments/{ended['dispute'].card}/dispute", {})
+    shop.world.gateway("DELETE", f"/v1/users/{ended['erasure'].user_id}", {"reason": "asked for it"})
+    shop.world.control("POST", "/telegram/subscriptions/cancel", {"user": ended["buyer"].phone.id})
+    lifetime = shop.order(ended["replaced"], shop.add_product("Forever", term="forever"))
+    shop.pay(ended["replaced"], lifetime)
+    shop.add_product("Old club", withdrawn, state="withdrawn")
+    shop.world.gateway("POST", "/v1/orders", {"product_id": shop.product, "email": gifted.email})
+    for reason in ("dispute", "erasure", "buyer", "replaced"):
+        eventually(60, f"cancelled for {reason}", lambda: shop.state(ended[reason]).cancel_reason == reason)
+
+    shop.run_until(shop.now() + 34 * DAY)
+    assert {shop.state(who).cancel_reason: who for who in ended.values()} == ended
+    assert all(len(shop.periods(who)) == 1 for who in (*ended.values(), gifted))
+    assert shop.state(gifted).state == "active" and shop.has_access(gifted)
+    people = [who.phone.id for who in ended.values() if who.provider == "stars"]
+    payers = [one["source"]["user"]["id"] for one in shop.star_transactions() if "source" in one]
+    assert sorted(payer for payer in payers if payer in people) == sorted(people), "Telegram charged again"
+    assert shop.world.calls("stripe", "/detach") > 0
+
+
+def test_outage_uses_no_grace_and_a_late_charge_is_announced(shop):
+    failing = shop.subscribe("yookassa")
+    shop.decline(failing, "insufficient_funds")
+    shop.run_until(shop.now() + 5 * DAY)
+    due_in_outage = shop.subscribe("stripe")
+    shop.run_until(shop.state(failing).renews_at + 4 * HOUR)
+    changes_mind = shop.add_buyer("stars")
+    changes_mind.order = shop.order(changes_mind, renews="on")
+    invoice = """select from telegram.v_star_invoices join billing.payments using (payment_id)
+        join telegram.v_star_payments using (payment_id) where order_id = %s and (cancelled_at is not null) = %s"""
+    with shop.world.connect_to_server(shop.world.database) as db, db.cursor() as blocker:
+        blocker.execute("begin; lock billing.saved_methods in share mode")  # the first payment cannot be credited
+        shop.pay(changes_mind, changes_mind.order)
+        eventually(60, "the bot has the payment", lambda: shop.world.sql(invoice, changes_mind.order, False))
+        shop.world.control("POST", "/telegram/subscriptions/cancel", {"user": changes_mind.phone.id})
+        eventually(60, "the bot has the cancellation", lambda: shop.world.sql(invoice, changes_mind.order, True))
+        shop.kill_daemons()
+    shop.jump_to(shop.now() + 7 * DAY)
+    shop.start_daemons()
+    shop.settle()
+    assert shop.state(failing).state == "past_due" and shop.state(failing).grace_ends_at > shop.now() + DAY
+    due_in_outage.phone.wait_for_message("renews soon")
+    assert charges_of(shop, due_in_outage) == []
+    assert shop.has_access(failing) and shop.has_access(due_in_outage)
+    assert shop.world.sql("select has_left_place from billing.orders where order_id = %s", due_in_outage.order) == [
+        (False,)
+    ]
+    assert shop.state(changes_mind).cancel_reason == "buyer"
+
+    shop.run_until(shop.now() + 28 * HOUR)
+    first, second = shop.periods(due_in_outage)
+    assert second[2] == first[3]
+
+
+@pytest.mark.long("renewals")
+def test_restored_backup_charges_nobody_twice(shop):
+    everybody = [shop.subscribe(provider) for provider in PRICES]
+    leaves = shop.subscribe("stripe")
+    shop.run_until(shop.now() + 24 * DAY)
+    shop.back_up()
+    shop.cancel_on_site(leaves)
+    shop.run_until(shop.now() + 9 * DAY)
+    before = shop.provider_payments()
+
+    shop.restore(is_database_readable=False)
+    shop.settle()
+    shop.run_until(shop.now() + 2 * DAY)
+    assert shop.provider_payments() == before
+    assert [len(shop.periods(who)) for who in everybody] == [2, 2, 2]
+    assert shop.state(leaves).cancel_reason == "method_revoked"
+    shop.assert_ledgers_agree()
+
+
+@pytest.mark.long("renewals")
+def test_restored_cancellation_keeps_the_period_that_was_paid_before_it(shop):
+    everybody, erased = [shop.subscribe(provider) for provider in PRICES], shop.subscribe("yookassa")
+    shop.run_until(shop.now() + 29 * DAY)
+    shop.back_up()
+    shop.world.stop("billing")
+    shop.world.gateway("DELETE", f"/v1/users/{erased.user_id}", {"reason": "asked for it"})
+    shop.kill_daemons()
+    shop.jump_to(shop.now() + 2 * DAY)
+    shop.renew_at_telegram()
+    shop.start_daemons()
+    shop.settle()
+    assert len(shop.periods(erased)) == 1
+    for who in everybody:
+        shop.cancel_on_site(who)
+    shop.settle()
+    before = shop.provider_payments()
+
+    shop.restore(is_database_readable=True)
+    shop.settle()
+    shop.reconcile()
+    assert shop.provider_payments() == before
+    for who in everybody:
+        assert len(shop.periods(who)) == 2 and shop.has_access(who) and shop.state(who).cancel_reason == "buyer"
+
+
+def test_renewal_is_refused_where_it_cannot_work(shop):
+    forever = shop.add_product("Forever", term="forever")
+    assert 'name="renews"' not in shop.visit(AUTHOR).get(f"/shop/{forever}")
+    with pytest.raises(Refused, match="cannot renew this purchase"):
+        shop.order(shop.add_buyer("yookassa"), forever, renews="on")
+    with pytest.raises(Refused, match="cannot renew this purchase"):
+        shop.order(shop.add_buyer("stars"), shop.add_product("A year", term="year"), renews="on")
+    subscriber, stranger = shop.subscribe("stripe"), shop.visit(shop.add_buyer("stripe").email)
+    with pytest.raises(Refused, match="404"):
+        stranger.get(f"/purchases/{subscriber.order}/subscription")
+
+    shop.world.control("PUT", "/payments/yookassa", {"recurring": False})
+    try:
+        who = shop.add_buyer("yookassa")
+        order = shop.order(who, renews="on")
+        page = lambda: text_of(shop.visit(who.email).get(f"/purchases/{order}"))
+        eventually(60, "the buyer is told", lambda: "You can pay for one period" in page(), every=1)
+        shop.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", way="yookassa")
+        shop.pay(who, order)
+        shop.wait_until_paid(order)
+        assert "does not renew automatically" in page()
+        assert "refused to save" in shop.visit(AUTHOR).get("/admin/sales/money/yookassa")
+    finally:
+        shop.world.control("PUT", "/payments/yookassa", {"recurring": True})
+        shop.visit(AUTHOR).send("/admin/sales/money/yookassa", "/admin/sales/money/yookassa", offers_renewal="on")
+
+
+def test_bot_sells_a_subscription_in_the_chat(shop):
+    who = shop.add_buyer("stars")
+    short_id = shop.world.sql("select rtrim(encode(uuid_send(%s), 'base64'), '=')", shop.product)
+    menu = who.phone.wait_for_message()
+    press = {"user": who.phone.id, "message": menu["message_id"], "data": f"buy_{short_id[0][0]}_250"}
+    shop.world.control("POST", "/telegram/press", press)
+    who.phone.press(who.phone.wait_for_message("The invoice expires"), "buy_")
+    invoice = who.phone.wait_for_message("Telegram will charge ⭐ 250 now", "every 30 days")
+    shop.world.control("POST", "/telegram/pay", {"user": who.phone.id, "invoice": who.phone.button(invoice, "http")})
+    paid = who.phone.wait_for_message("You now have access", "Next payment:")
+    who.phone.send("/subscriptions")
+    who.phone.wait_for_message("Subscriptions", "Python club", "Next payment:", after=paid["message_id"])
