@@ -4,12 +4,15 @@
 #   docker compose exec postgres backup setup /backups      # asks for `docker compose restart postgres` once; then run it again
 #   docker compose exec -T postgres backup nightly          # each night, by the machine's cron
 #
-# Point-in-time restore, by the container's clock (UTC). The first line says what is lost. The third prints the .env
-# of that time, if yours has changed since: if its SECRET_KEY differs, append it (SECRET_KEY=current,old) before the
-# last line.
+# Point-in-time restore, by the container's clock (UTC). The first line says what is lost, and changes nothing. The
+# second saves the cancellations of subscriptions once nobody can add one, and the fifth repeats them. The fourth prints
+# the .env of that time, if yours has changed since: if its SECRET_KEY differs, append it (SECRET_KEY=current,old) before
+# the last line.
 #   docker compose exec postgres backup restore --to 14:05
+#   docker compose stop && docker compose up -d --wait postgres && docker compose exec postgres backup restore --to 14:05
 #   docker compose stop && docker compose run --rm postgres backup restore --to 14:05 --yes
 #   docker compose run --rm postgres cat /etc/pgbackrest/settings.restored
+#   docker compose up -d --wait postgres && docker compose exec postgres backup cancellations
 #   docker compose up -d
 services:
   postgres:

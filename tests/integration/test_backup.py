@@ -8,7 +8,7 @@ import tempfile
 import pytest
 
 from support.external_commands import attempt, run
-from support.world import ROOT, World, eventually
+from support.world import ROOT, World, eventually, wait
 
 pytestmark = [
     pytest.mark.long("operations"),
@@ -33,6 +33,11 @@ insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency,
   select show_id, show_id, 5, 1, '', 'RUB', 0 from tickets.shows;
 insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)
   select show_id, show_id, show_id, show_id, 1 from tickets.shows;
+"""
+SUBSCRIPTION = """
+set local session_replication_role = replica; -- without its order and its payment
+insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at)
+  values (gen_random_uuid(), gen_random_uuid(), now(), now());
 """
 
 
@@ -147,6 +152,22 @@ def assert_verification_finds_inconsistent_rows():
     assert "UNSIGNED lacks its signed version" in verified.stderr
     states = sql("select what, problem = '', succeeded_at is not null from accounts.backups order by what")
     assert states.split() == ["backup|t|t", "proof|f|t"]
+
+
+def test_restore_repeats_the_cancellation_of_a_subscription(installation):
+    sql(SUBSCRIPTION)
+    run(BACKUP)
+    moment = sql("select now()")
+    sql(
+        "update billing.subscriptions set state = 'cancelled', cancel_reason = 'buyer', cancelled_at = now(), period = 2"
+    )
+    wait(1)  # the script compares whole seconds, and refuses a moment in the future
+    installation.restore(moment)
+    lost = "select state, lost_cancel_reason, lost_period from billing.subscriptions"
+    assert sql(lost) == "active||0"
+    assert "Subscriptions that stay cancelled: 1" in run(BACKUP, "cancellations")
+    assert sql(lost) == "active|buyer|2"
+    assert run(BACKUP, "cancellations") == ""
 
 
 def test_damaged_database_is_detected_and_restored_to_any_moment(installation):

@@ -103,7 +103,7 @@ std::vector<command> installation_commands()
             run_dump},
         {"load", "load FILE [--replace] [--dry-run]",
             "import a dump from this or an earlier version in a single transaction", run_load},
-        {"backup", "backup [setup PATH [OPTION=VALUE]… | --full | prove | nightly | list]",
+        {"backup", "backup [setup PATH [OPTION=VALUE]… | --full | prove | nightly | list | cancellations]",
             "take an incremental backup with pgBackRest; prove verifies it with a test restore", run_backup},
         {"restore", "restore [--to TIME] [--yes]",
             "restore the database to a point in time (14:05); first shows what would be lost", run_restore},
