@@ -173,7 +173,18 @@ def student_conversation(world, language, stepik_id, lessons):
     ):
         c.write(text)
     c.record_event("a lesson is passed on Stepik", lambda: world.pass_lesson(stepik_id, lessons[0]))
-    for text in ("/check", "/my", "/paysupport", "/site", "/notify"):
+    for text in (
+        "/check",
+        "/my",
+        "/events",
+        "/watch",
+        "/subscriptions",
+        "/stats",
+        "/broadcast",
+        "/paysupport",
+        "/site",
+        "/notify",
+    ):
         c.write(text)
     c.press("notify_quiet")
     c.press("notify_zone_Europe/Moscow")
@@ -207,6 +218,8 @@ def author_conversation(world, author, student, lessons):
     c.write("/cancel")
     c.write("/admin")
     c.press("cast_list")
+    c.write("/stats")
+    c.write("/broadcast")
 
     def enable_second_factor(until):
         world.sql(

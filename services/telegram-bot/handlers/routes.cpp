@@ -19,7 +19,7 @@ namespace {
 
 using entry = std::pair<std::string_view, update_handler>;
 
-constexpr std::array<entry, 19> commands{{
+constexpr std::array<entry, 21> commands{{
     {"catalog", show_catalog},
     {"start", handle_start},
     {"help", show_help},
@@ -36,6 +36,8 @@ constexpr std::array<entry, 19> commands{{
     {"site", send_sign_in_link},
     {"stop", disable_notifications},
     {"admin", handle_staff_menu},
+    {"stats", show_stats},
+    {"broadcast", handle_broadcast_button},
     {"link", show_link_options},
     {"menu", show_courses},
     {"cancel", show_help},

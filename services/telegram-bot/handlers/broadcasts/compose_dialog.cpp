@@ -271,7 +271,7 @@ async::task<response> handle_broadcast_button(bot_context& ctx, const update_con
 {
     if (auto no = check_staff_access(ctx, t, site::right::students))
         co_return response::edit_or_send(t, std::move(*no));
-    const callback_args pressed(t.update.data);
+    const callback_args pressed(t.update.kind == update_kind::button_pressed ? t.update.data : "cast_new");
     const auto word = pressed.string_at(1);
     staff_screen step = show_today_summary;
     for (const auto& [name, known] : steps)

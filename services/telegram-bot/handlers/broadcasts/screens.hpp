@@ -5,7 +5,8 @@
 
 namespace coursegate::telegram_bot {
 
-async::task<response> handle_broadcast_button(bot_context& ctx, const update_context& t); // buttons "cast_…"
-async::task<response> handle_broadcast_text(bot_context& ctx, const update_context& t);   // prompts "cast.…"
+async::task<response> handle_broadcast_button(
+    bot_context& ctx, const update_context& t); // /broadcast, buttons "cast_…"
+async::task<response> handle_broadcast_text(bot_context& ctx, const update_context& t); // prompts "cast.…"
 
 } // namespace coursegate::telegram_bot

@@ -93,6 +93,17 @@ async::task<response> handle_staff_menu(bot_context& ctx, const update_context& 
     co_return co_await screen.show(ctx, t, pressed);
 }
 
+async::task<response> show_stats(bot_context& ctx, const update_context& t)
+{
+    auto out = co_await handle_staff_menu(ctx, t);
+    if (!check_staff_access(ctx, t, right::students) && !ctx.site.empty()) {
+        auto& rows = out.replies.front().content.rows;
+        rows.insert(rows.begin(), std::vector<button>{url_button(
+                                      "📊 " + t.tr.text(say("Analytics")), ctx.site + "/admin/numbers")});
+    }
+    co_return out;
+}
+
 async::task<response> handle_staff_input(bot_context& ctx, const update_context& t)
 {
     // A prompt needs the permission of the screen that asked it; the permission may have been revoked since.

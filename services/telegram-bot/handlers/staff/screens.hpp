@@ -20,6 +20,8 @@ namespace coursegate::telegram_bot {
 // menu.cpp: which button leads to which screen; the first is today
 async::task<response> handle_staff_menu(
     bot_context& ctx, const update_context& t); // /admin, buttons "staff_…"
+async::task<response> show_stats(
+    bot_context& ctx, const update_context& t); // /stats: today, and the way to Analytics
 async::task<response> handle_staff_input(bot_context& ctx, const update_context& t); // prompts "staff.…"
 async::task<response> show_today_summary(
     bot_context& ctx, const update_context& t, const callback_args& pressed);

@@ -95,7 +95,9 @@ async::task<response> show_help(bot_context& ctx, const update_context& t)
     for (const auto& c : student_commands(ctx.hooks))
         out.html += "\n/" + std::string(c.name) + " · " + translate_html(t.tr, c.description);
     if (t.account && t.account->is_staff())
-        out.html += "\n\n/admin · " + translate_html(t.tr, say("For authors and staff"));
+        out.html += "\n\n/admin · " + translate_html(t.tr, say("For authors and staff")) + "\n/stats · " +
+                    translate_html(t.tr, say("Analytics")) + "\n/broadcast · " +
+                    translate_html(t.tr, say("Message students"));
     co_await add_help_buttons(ctx, t, out);
     add_tabs(out, ctx, t, "help");
     co_return response::edit_or_send(t, std::move(out));

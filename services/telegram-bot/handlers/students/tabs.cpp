@@ -117,15 +117,23 @@ async::task<response> show_library(bot_context& ctx, const update_context& t)
     co_return response::edit_or_send(t, std::move(out));
 }
 
+response page_link_response(const bot_context& ctx, const update_context& t, const std::string& path,
+    std::string_view sentence, std::string_view label)
+{
+    message out{translate_html(t.tr, sentence)};
+    if (!ctx.site.empty())
+        out.rows.push_back({mini_app_button(ctx, path, t.tr.text(label), t.update.is_group)});
+    add_tabs(out, ctx, t, "catalog");
+    return response(std::move(out));
+}
+
 async::task<response> show_catalog(bot_context& ctx, const update_context& t)
 {
     const auto tab = std::ranges::find(ctx.tabs, std::string_view("catalog"), &site::student_tab::name);
     if (tab == ctx.tabs.end() || ctx.site.empty())
         co_return co_await show_courses(ctx, t);
-    message out{translate_html(t.tr, say("Everything that the school offers is in the catalog."))};
-    out.rows.push_back({mini_app_button(ctx, tab->path, t.tr.text(say("Open catalog")), t.update.is_group)});
-    add_tabs(out, ctx, t, "catalog");
-    co_return response(std::move(out));
+    co_return page_link_response(
+        ctx, t, tab->path, say("Everything that the school offers is in the catalog."), say("Open catalog"));
 }
 
 async::task<response> show_profile(bot_context& ctx, const update_context& t)

@@ -14,4 +14,9 @@ void add_tabs(message& to, const bot_context& ctx, const update_context& t, std:
 message now_and_next_message(
     const bot_context& ctx, const update_context& t, const std::vector<courses::library_item>& items);
 
+// For a command that opens a page of the Mini App: the sentence, a button to the page, and the tabs. Both texts are
+// translation keys.
+response page_link_response(const bot_context& ctx, const update_context& t, const std::string& path,
+    std::string_view sentence, std::string_view label);
+
 } // namespace coursegate::telegram_bot

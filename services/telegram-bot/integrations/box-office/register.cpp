@@ -1,0 +1,22 @@
+#include "integrations/box-office/register.hpp"
+
+#include "handlers/students/tabs.hpp"
+
+namespace coursegate::telegram_bot {
+namespace {
+
+async::task<response> show_events(bot_context& ctx, const update_context& t)
+{
+    using texts::say;
+    co_return page_link_response(
+        ctx, t, "/events", say("See upcoming events, and get your tickets."), say("Open events"));
+}
+
+} // namespace
+
+void add_box_office_hooks(integration_hooks& to)
+{
+    to.commands.push_back({"events", texts::say("Events"), show_events});
+}
+
+} // namespace coursegate::telegram_bot

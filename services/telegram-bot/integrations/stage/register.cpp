@@ -1,0 +1,22 @@
+#include "integrations/stage/register.hpp"
+
+#include "handlers/students/tabs.hpp"
+
+namespace coursegate::telegram_bot {
+namespace {
+
+async::task<response> show_live_streams(bot_context& ctx, const update_context& t)
+{
+    using texts::say;
+    co_return page_link_response(
+        ctx, t, "/live", say("See what is live now, and what starts soon."), say("Open live streams"));
+}
+
+} // namespace
+
+void add_stage_hooks(integration_hooks& to)
+{
+    to.commands.push_back({"watch", texts::say("Live now"), show_live_streams});
+}
+
+} // namespace coursegate::telegram_bot
