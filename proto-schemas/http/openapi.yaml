@@ -46,6 +46,8 @@ info:
     * **Caching.** Reads return an `ETag` (`Cache-Control: private, no-cache`). Send it in `If-None-Match` to get 304 if
       nothing has changed. A media map update with `If-Match` returns 412 if someone else changed the map first. All
       other responses are `no-store`.
+    * **Compatibility.** From version 1.0.0 on, `/v1` only gains operations, optional request fields, response fields
+      and values of enumerations. Ignore the fields that you do not know, and expect values that you do not know.
 servers:
   - url: http://127.0.0.1:8080
     description: deploy/demo and a web-gateway started with its defaults
