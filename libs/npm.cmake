@@ -3,6 +3,7 @@
 include_guard(GLOBAL)
 file(REMOVE ${CMAKE_BINARY_DIR}/missing-npm-packages)
 set(NPM_REGISTRY https://registry.npmjs.org CACHE STRING "Where the build fetches browser libraries")
+option(REQUIRE_NPM_PACKAGES "Stop if a browser library cannot be fetched, as a release must" OFF)
 
 # Unpacks the files ARGN ("package/LICENSE") of `package` into `folder`, and sets `is_fetched`. Without the registry
 # it warns with the sentence `loss`, and the build continues. Another hash than `sha256` stops the build.
@@ -12,6 +13,9 @@ function(coursegate_fetch_npm package version sha256 folder loss)
   set(is_fetched FALSE PARENT_SCOPE)
   file(DOWNLOAD ${NPM_REGISTRY}/${package}/-/${name}-${version}.tgz ${archive} TIMEOUT 60 TLS_VERIFY ON STATUS status)
   if(NOT status MATCHES "^0;")
+    if(REQUIRE_NPM_PACKAGES)
+      message(FATAL_ERROR "${package} could not be fetched from ${NPM_REGISTRY} (${status}).")
+    endif()
     message(WARNING "${package} could not be fetched from ${NPM_REGISTRY} (${status}): ${loss}.")
     file(APPEND ${CMAKE_BINARY_DIR}/missing-npm-packages "${package}\n")
     return()

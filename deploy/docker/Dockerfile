@@ -18,7 +18,9 @@ COPY libs /src/libs
 COPY proto-schemas /src/proto-schemas
 COPY services /src/services
 WORKDIR /src
-RUN cmake -S . -B /build -G Ninja -DBUILD_TESTING=OFF -DCMAKE_BUILD_TYPE=Release && cmake --build /build
+ARG REQUIRE_NPM_PACKAGES=OFF
+RUN cmake -S . -B /build -G Ninja -DBUILD_TESTING=OFF -DCMAKE_BUILD_TYPE=Release \
+  "-DREQUIRE_NPM_PACKAGES=$REQUIRE_NPM_PACKAGES" && cmake --build /build
 COPY deploy/package /src/deploy/package
 COPY deploy/monitoring /src/deploy/monitoring
 COPY README.md /src/
