@@ -259,6 +259,17 @@ tests:
       - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingDisk"}', value: 1}]}
       - {eval_time: 7m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingFailed"}', value: 1}]}
 
+  - name: the origin does not respond before a stream, and later a post is overdue
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_faults{kind="origin_away"}', values: '0 0 1 1 1 0x10'}
+      - {series: 'coursegate_faults{kind="posts_overdue"}', values: '0x4 1x10'}
+    promql_expr_test:
+      - {eval_time: 2m, expr: *ringing}
+      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginAway"}', value: 1}]}
+      - {eval_time: 8m, expr: *ringing}
+      - {eval_time: 11m, expr: *ringing, exp_samples: [{labels: '{alertname="PostsOverdue"}', value: 1}]}
+
   - name: a night without a backup, and one whose backup was broken
     interval: 1m
     input_series:

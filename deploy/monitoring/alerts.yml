@@ -90,6 +90,20 @@ groups:
         annotations:
           summary: Tickets have not been issued for paid orders
           runbook: docs/operations/runbook.md#ticketsmissing
+      - alert: OriginAway # counts only the streams that are live or about to start
+        expr: max(coursegate_faults{kind="origin_away"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: The stream server is not responding, so nobody can go live
+          runbook: docs/operations/runbook.md#originaway
+      - alert: PostsOverdue # a channel accepts 20 posts a minute, so a large batch takes a while
+        expr: max(coursegate_faults{kind="posts_overdue"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: Telegram posts are overdue
+          runbook: docs/operations/runbook.md#postsoverdue
       - alert: RecordingDisk
         expr: max(coursegate_faults{kind=~"recording_disk|recording_stopped"}) > 0
         for: 1m
