@@ -334,7 +334,7 @@ FAULT_SCENARIOS = [
         "a queue loses its bindings while keep-queues hangs",
         "EventsLost",
         "boomstream-grant.passes",
-        40,
+        60,  # monitor reads healthy queues every 30 s (decision 52); confirming and alerting take up to 15 s more
         unbind_queue,
         lambda at: at.signal("keep-queues", signal.SIGCONT),
     ),
