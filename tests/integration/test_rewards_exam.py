@@ -142,7 +142,8 @@ def assert_nothing_lost(world, takers):
             ), f"version {confirmed} was confirmed, and {version} is stored with {given!r}"
 
 
-def measure_latency(world, takers):
+def measure_latency(takers):
+    """Returns the p99 and the maximum, in seconds."""
     with answering_in_background(takers, with_faults=False) as elapsed:
         wait(20)
     assert None not in elapsed, f"{elapsed.count(None)} of {len(elapsed)} answers were not saved"
@@ -152,8 +153,7 @@ def measure_latency(world, takers):
         f"{TAKERS} takers, {len(elapsed)} answers: median {elapsed[len(elapsed) // 2] * 1000:.0f} ms, p99 {p99 * 1000:.0f} ms,"
         f" slowest {elapsed[-1] * 1000:.0f} ms"
     )
-    if not is_sanitized("rewards"):
-        assert p99 <= 0.2 and elapsed[-1] <= 1, "answers are confirmed too slowly"
+    return p99, elapsed[-1]
 
 
 def survive_outage(world, takers, name, kill, start):
@@ -245,7 +245,10 @@ def run_out_of_time(world):
 def test_exam_loses_no_answer_and_no_time_in_outages():
     with World("rewards_exam") as world:
         takers = start_attempts(world)
-        measure_latency(world, takers)
+        p99, slowest = measure_latency(takers)
         survive_kills(world, takers)
         run_out_of_time(world)
         world.assert_no_crashes()
+        # Speed is judged last, so that a slow machine does not hide a lost answer.
+        if not is_sanitized("rewards"):
+            assert p99 <= 0.2 and slowest <= 1, "answers are confirmed too slowly"
