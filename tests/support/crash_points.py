@@ -117,7 +117,8 @@ def run_crash_points(when, *shares, run=CrashRun):
 
     with concurrent.futures.ThreadPoolExecutor(worlds) as pool:
         try:
-            tried = [sum(of_all) for of_all in zip(*pool.map(part, range(worlds)))]
+            parts = concurrent.futures.as_completed([pool.submit(part, n) for n in range(worlds)])
+            tried = [sum(of_all) for of_all in zip(*(each.result() for each in parts))]
         finally:  # after a failure or a timeout, the pool would otherwise wait for all remaining points
             for each in runs:
                 each.cancelled = True
