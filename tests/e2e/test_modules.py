@@ -9,7 +9,7 @@ from support import box_office, slices
 from support.bot_crawler import BotCrawler
 from support.phone import OFFSET
 from support.site_crawler import MiniAppCrawler, SiteCrawler, matches, page_routes
-from support.small_school import ROLES, SmallSchool
+from support.small_school import ROLES, SmallSchool, add_subscription
 from support.world import COURSE, TOKEN, World, call
 from visitor import Refused, Visitor
 
@@ -38,6 +38,8 @@ def school(request):
     with World("_".join(["modules", *request.param]), modules=slices.with_required(request.param)) as world:
         school = SmallSchool(world)
         school.unlinked_paths = school.add_samples()
+        if "billing" in world.modules:
+            add_subscription(school)
         yield school
         world.assert_no_errors_logged()
         world.assert_no_dead_letters()

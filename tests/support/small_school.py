@@ -103,6 +103,19 @@ def add_order(school):
     box_office.pay(school, school.world.sql("select order_id::text from billing.orders")[0][0])
 
 
+def add_subscription(school):
+    """Is not among SAMPLES, because it gives the student the whole course."""
+    api, product = school.world.gateway, uuid.uuid4()
+    fields = {"seller_id": api("GET", "/v1/sellers")["sellers"][0]["seller_id"], "title": "Club", "state": "on_sale"}
+    fields |= {"term": "month", "prices": [{"currency": "USD", "amount": "9"}], "contents": [{"course_id": COURSE}]}
+    api("PUT", f"/v1/products/{product}", fields)
+    order = school.sign_in("student").send(
+        f"/shop/{product}", f"/shop/{product}/order", way="stripe USD 900", renews="on"
+    )
+    box_office.pay(school, re.search(r"/purchases/([0-9a-f-]{36})", order)[1])
+    eventually(60, "the subscription has begun", lambda: school.world.sql("select from billing.subscriptions"))
+
+
 def add_ticket(school):
     school.show = box_office.add_show(school, is_live="stage" in school.world.modules)
     school.ids["show"], student = school.show["show_id"], school.sign_in("student")
