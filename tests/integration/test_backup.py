@@ -28,7 +28,7 @@ with d as (insert into rewards.designs (design_id, courses, language, title, tex
   insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at, version)
   select gen_random_uuid(), design_id, gen_random_uuid(), 'UNSIGNED', 'issued', now(), 1 from d;
 insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online)
-  values (gen_random_uuid(), 5, '', now(), 'infinity', 'UTC', true);
+  values (gen_random_uuid(), 5, '', now(), now() + interval '1 day', 'UTC', true);
 insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount)
   select show_id, show_id, 5, 1, '', 'RUB', 0 from tickets.shows;
 insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)
