@@ -58,28 +58,33 @@ async::task<void> worker::start_thread()
         ended_ = false;
     }
     stopping_ = false;
+    const auto tries = static_cast<int>(settings_.addresses.size()) + 1;
+    start_deadline_ = std::chrono::steady_clock::now() + tries * settings_.connect_timeout;
     thread_ = start_without_signals("amqp-" + role_, [this] { run_reconnect_loop(); });
 
-    const auto tries = static_cast<int>(settings_.addresses.size()) + 1;
-    const auto deadline = std::chrono::steady_clock::now() + tries * settings_.connect_timeout;
     std::string why;
     for (;;) {
         std::exception_ptr refused;
+        bool has_connected = false;
         {
             const std::lock_guard lock(mutex_);
             if (was_ready_)
                 co_return;
             refused = refused_;
             why = status_.why;
+            has_connected = has_connected_in_time_;
         }
         const auto now = std::chrono::steady_clock::now();
         if (refused) {
             co_await stop_thread();
             std::rethrow_exception(refused);
         }
-        if (now >= deadline)
+        // Checking the queues takes a round trip for each, which adds up on a distant or busy broker. Each
+        // request has its own timeout.
+        if (now >= start_deadline_ && !has_connected)
             break;
-        co_await changed_.wait_for(std::chrono::duration_cast<std::chrono::microseconds>(deadline - now));
+        const auto left = has_connected ? settings_.connect_timeout : start_deadline_ - now;
+        co_await changed_.wait_for(std::chrono::duration_cast<std::chrono::microseconds>(left));
     }
     co_await stop_thread();
     throw base::dependency_down(why.empty() ? "RabbitMQ is unreachable" : why);
@@ -147,6 +152,7 @@ void worker::on_connection_lost(const std::string& why, const std::exception_ptr
         const std::lock_guard lock(mutex_);
         was_connected = status_.connected;
         status_ = status{false, false, why};
+        has_connected_in_time_ = false;
         if (!was_ready_)
             refused_ = refused;
     }
@@ -164,6 +170,10 @@ void worker::run_reconnect_loop()
             if (addresses.empty())
                 throw connection_lost("AMQP_URL contains no URL");
             connection c(addresses[next_address_], settings_, role_);
+            if (std::chrono::steady_clock::now() < start_deadline_) {
+                const std::lock_guard lock(mutex_);
+                has_connected_in_time_ = true;
+            }
             serve(c);
             c.close();
             break;

@@ -32,9 +32,9 @@ public:
     worker(const worker&) = delete;
     worker& operator=(const worker&) = delete;
 
-    // Starts the thread; returns when serve() first calls mark_ready(). Throws base::dependency_down after one
-    // connect_timeout per address plus one more, and runtime_error at once when the broker refuses the
-    // topology. After a throw the thread has ended.
+    // Starts the thread; returns when serve() first calls mark_ready(). Throws base::dependency_down if no
+    // connection opens and holds within one connect_timeout per address plus one more, and runtime_error at
+    // once when the broker refuses the topology. After a throw the thread has ended.
     async::task<void> start_thread();
 
     // Asks the thread to end and waits until it has finished completely.
@@ -85,8 +85,11 @@ private:
     std::atomic<bool> stopping_{false};
     async::signal changed_; // connected for the first time, refused, or ended
 
-    mutable std::mutex mutex_; // status_, was_ready_, refused_, ended_
+    std::chrono::steady_clock::time_point start_deadline_; // set before the thread starts
+
+    mutable std::mutex mutex_; // for the five members below
     status status_;
+    bool has_connected_in_time_ = false; // the open connection dates from before start_deadline_
     bool was_ready_ = false;
     std::exception_ptr refused_;
     bool ended_ = true;

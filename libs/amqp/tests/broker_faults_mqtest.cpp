@@ -36,6 +36,26 @@ TEST_CASE("publisher and consumer fail over to the next address when a node goes
     });
 }
 
+TEST_CASE("a consumer with many queues starts on a distant broker that responds to each request in time")
+{
+    topology many;
+    for (int i = 0; i < 6; ++i)
+        many.queues.push_back(test_queue("work-" + std::to_string(i)));
+    fixture f{many};
+    for (const auto& q : many.queues)
+        f.set_handler([](const events::lesson_passed&,
+                          events::message_context&) -> async::task<verdict> { co_return verdict::ack(); },
+            q.name);
+    testkit::tcp_proxy proxy{f.broker.url()};
+    proxy.set_delay(100ms);
+    f.settings = via_proxy(proxy, f.settings);
+    f.settings.connect_timeout = 3s;
+    const auto began = std::chrono::steady_clock::now();
+    f.run([]() -> async::task<void> { co_return; });
+    CHECK(std::chrono::steady_clock::now() - began >
+          2 * f.settings.connect_timeout); // or the test proves nothing
+}
+
 TEST_CASE("repeated disconnects lose no event and dead-letter none")
 {
     fixture f;
