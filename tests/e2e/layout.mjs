@@ -66,6 +66,8 @@ function measure() {
     for (const word of splitWordsOf(text)) faults.add(`"${word}" is split between lines`);
   }
   for (const element of document.querySelectorAll(`${controls}, body > header img`)) {
+    // A poster's button is an invisible area over the whole image. Its label has been added as text.
+    if (element.matches('.poster button')) continue;
     if (isShown(element)) add(element, element, element.getBoundingClientRect().toJSON());
   }
   const layerOf = ({ bar }) => (bar?.getBoundingClientRect().top < innerHeight / 2 ? bar : null);

@@ -83,6 +83,7 @@ def add_core_samples(school):
     author.send("/admin/faq", "/admin/faq", question="When?", answer="Soon.")
     author.send("/admin/students/import", "/admin/students/import", table=b"email\nnew@example.org")
     ((imported,),) = world.sql("select import_id::text from accounts.imports")
+    eventually(60, "the free lesson plays", lambda: world.sql("select from access.v_free_lessons"))
     team = f"/admin/courses/{COURSE}/team"
     return [
         f"/admin/questions/{ids['question']}",
