@@ -67,10 +67,14 @@ def test_analytics_are_exact_and_fast():
             VIEWERS,
         ), f"the sums are wrong: {numbers['audience']}"
         author = seller(school)
-        figures = [
-            (page, median_response_ms(lambda: author.get(f"/admin{show['path']}/live/{page}")), 1000)
-            for page in ("numbers", "numbers/csv", "people", "people/csv")
-        ]
+        paths = {
+            "analytics": f"/admin{show['path']}/live/numbers",
+            "analytics as CSV": f"/admin{show['path']}/live/numbers/csv",
+            "attendees": f"/admin/students?audience=attended:{show_id}",
+            "attendees as CSV": f"/admin/students/csv?audience=attended:{show_id}",
+        }
+        assert author.get(paths["attendees as CSV"]).count("@example.org") == VIEWERS
+        figures = [(page, median_response_ms(lambda: author.get(path)), 1000) for page, path in paths.items()]
         ((person,),) = world.sql("select id::text from accounts.users where first_name = 'Viewer' limit 1")
         world.sql(
             "prepare of_show as select count(*) from tickets.v_stream_rights where show_id = $1;"

@@ -50,6 +50,6 @@ def test_browser_stream_recovers_from_interruptions():
         figures = json.loads(browsing.result())
         print("live_film, seconds:", ", ".join(f"{name} {value:.1f}" for name, value in figures.items()))
         missed = [name for name, goal in GOALS.items() if figures[name] > goal]
+        world.assert_no_crashes()
         if not is_sanitized("stage"):
             assert not missed, f"above the goal: {', '.join(missed)}"
-        world.assert_no_crashes()

@@ -182,7 +182,7 @@ def test_every_viewer_gets_every_message_in_time(load_generator):
         (p95, far_p95, calm_pace), (_, _, killed_pace) = asyncio.run(
             ChatLoadTest(school, show, writers, viewers).run_both_rounds()
         )
-        if not is_sanitized("stage"):
-            assert p95 <= 1.2 and far_p95 <= 3, "messages took too long"
         assert 0 < calm_pace <= 5 and killed_pace <= 5, "the daemons got more than 5 questions a second"
         world.assert_no_crashes()
+        if not is_sanitized("stage"):
+            assert p95 <= 1.2 and far_p95 <= 3, "messages took too long"

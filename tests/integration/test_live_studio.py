@@ -15,10 +15,12 @@ from support.world import World, eventually, free_port, wait
 
 pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(15 * 60)]
 
-BAD_SETTINGS = [  # what the studio finds, and the encoder's settings
+# What the studio finds, and the encoder's settings. Neighbours must differ in their findings, or those of the previous
+# encoder would end the wait.
+BAD_SETTINGS = [
     (["rare_keyframes"], {"keyframe_seconds": 5}),
-    (["rare_keyframes"], {"keyframe_seconds": 2}),
     (["slow_encoder"], {"speed": 0.5}),
+    (["rare_keyframes"], {"keyframe_seconds": 2}),
     (["video_codec"], {"more": ["-c:v", "flv1"]}),
     (
         ["large_picture", "high_bit_rate"],
