@@ -119,7 +119,8 @@ task<void> thread_pool::submit(std::function<void()> work)
                 error = std::current_exception();
             }
             work = nullptr; // destroys the captures before the coroutine resumes
-            asio::post(ex, [resume, error]() mutable { std::move (*resume)(std::move(error)); });
+            asio::post(
+                ex, [resume, error = std::move(error)]() mutable { std::move (*resume)(std::move(error)); });
             self->release_slot();
         });
     };

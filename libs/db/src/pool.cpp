@@ -339,7 +339,9 @@ async::task<void> pool::run(std::function<void(transaction&)> body, commit_mode 
         j.body = std::move(body);
         j.mode = mode;
         j.done = [ex, resume](std::exception_ptr error) {
-            asio::post(ex, [resume, error]() mutable { std::move (*resume)(std::move(error)); });
+            // Moved, so that the exception is destroyed by the thread that reads it.
+            asio::post(
+                ex, [resume, error = std::move(error)]() mutable { std::move (*resume)(std::move(error)); });
         };
         self->submit(std::move(j));
     };
