@@ -64,6 +64,13 @@ update billing.ledger_look set seen_entry = (select max(entry_id) from billing.l
 insert into billing.entitlements (order_id, user_id, course_id, lesson_id, since, until)
   select new_id, s.user_id, course_id, lesson_id, at, at + interval '60 days'
     from sales s join billing.entitlements on order_id = sample;
+-- One in ten has subscribed, and a third of those have cancelled.
+update billing.orders set term = 'month', ends_at = now() + interval '20 days', subscription_id = order_id, period = 1
+  from sales where order_id = new_id and sample = %(order)s and mod(n, 10) = 0;
+insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, created_at, state, cancelled_at, cancel_reason)
+  select order_id, order_id, ends_at, ends_at, created_at, case when is_cancelled then 'cancelled' else 'active' end,
+         case when is_cancelled then now() end, case when is_cancelled then 'buyer' end
+    from billing.orders, lateral (select mod(number, 3) = 0 as is_cancelled) c where period = 1;
 insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, state, created_at, ended_at)
   select user_id, %(package)s, new_id, user_id, at, case when mod(n, 100) = 0 then 'waiting' else 'done' end, at,
          case when mod(n, 100) > 0 then at end from sales where sample = %(order)s;
