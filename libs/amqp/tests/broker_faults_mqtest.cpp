@@ -49,11 +49,11 @@ TEST_CASE("a consumer with many queues starts on a distant broker that responds 
     testkit::tcp_proxy proxy{f.broker.url()};
     proxy.set_delay(100ms);
     f.settings = via_proxy(proxy, f.settings);
-    f.settings.connect_timeout = 3s;
+    f.settings.connect_timeout = settings{}.connect_timeout; // the fixture's is much longer
     const auto began = std::chrono::steady_clock::now();
-    f.run([]() -> async::task<void> { co_return; });
-    CHECK(std::chrono::steady_clock::now() - began >
-          2 * f.settings.connect_timeout); // or the test proves nothing
+    f.run([]() -> async::task<void> { co_return; }, 180s);
+    // A quicker start would prove nothing.
+    CHECK(std::chrono::steady_clock::now() - began > 2 * f.settings.connect_timeout);
 }
 
 TEST_CASE("repeated disconnects lose no event and dead-letter none")
