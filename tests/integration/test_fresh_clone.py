@@ -10,9 +10,10 @@ from support.debian_machines import CERTIFICATES
 from support.external_commands import attempt, require_compose
 
 pytestmark = [pytest.mark.optimised, pytest.mark.timeout(75 * 60)]
+on_each_release = pytest.mark.parametrize("release", [12, 13])
 
 
-def run_on_bare_debian(clone, command, minutes):
+def run_on_bare_debian(clone, release, command, minutes):
     """The container trusts the same certificates as this machine, and may open as many files."""
     name = f"coursegate-from-nothing-{os.getpid()}"
     options = [
@@ -29,7 +30,7 @@ def run_on_bare_debian(clone, command, minutes):
         git clone --quiet /clone /coursegate && cd /coursegate && exec {command}"""
     try:
         subprocess.run(
-            ["docker", "run", *options, "debian:bookworm-slim", "bash", "-euc", script],
+            ["docker", "run", *options, f"debian:{release}-slim", "bash", "-euc", script],
             check=True,
             timeout=minutes * 60,
         )
@@ -38,8 +39,9 @@ def run_on_bare_debian(clone, command, minutes):
 
 
 @pytest.mark.long("from-nothing-demo")
-def test_demo(clone):
-    run_on_bare_debian(clone, "deploy/demo --once", minutes=25)
+@on_each_release
+def test_demo(clone, release):
+    run_on_bare_debian(clone, release, "deploy/demo --once", minutes=25)
 
 
 @pytest.mark.long("from-nothing-demo")
@@ -53,5 +55,6 @@ def test_compose(clone):
 
 
 @pytest.mark.long("from-nothing-tests")
-def test_tests(clone):
-    run_on_bare_debian(clone, "tests/run", minutes=70)
+@on_each_release
+def test_tests(clone, release):
+    run_on_bare_debian(clone, release, "tests/run", minutes=70)
