@@ -27,7 +27,21 @@ void workers::start_calls(call_priority priority, std::vector<call> calls)
 // buyers.asked_until passes and some instance repeats the call (storage/unconfirmed_calls.hpp).
 async::task<void> workers::execute_call(call c)
 {
+    // The call stays awaited until its outcome is stored. Its claim may expire while the database is slow.
     const auto awaited = awaited_.insert(c.buyer_id);
+    try {
+        auto result = co_await send_call(std::move(c));
+        co_await finish_call(std::move(result));
+    }
+    catch (...) {
+        awaited_.erase(awaited);
+        throw;
+    }
+    awaited_.erase(awaited);
+}
+
+async::task<call_outcome> workers::send_call(call c)
+{
     call_outcome r;
     access what = std::move(c.what);
     r.made = std::move(c);
@@ -78,7 +92,6 @@ async::task<void> workers::execute_call(call c)
         unexpected.message = "the request failed unexpectedly";
         r.refused = unexpected;
     }
-    awaited_.erase(awaited);
     std::optional<std::chrono::milliseconds> rest;
     if (r.refused && r.refused->code == outcome::busy) {
         rest = std::clamp<std::chrono::milliseconds>(r.refused->wait.value_or(default_pause),
@@ -91,7 +104,7 @@ async::task<void> workers::execute_call(call c)
         log::debug("Boomstream request failed",
             {{"buyer_id", r.made.buyer_id}, {"kind", to_string(r.made.kind)},
                 {"outcome", to_string(r.refused->code)}, {"message", r.refused->message}});
-    co_await finish_call(std::move(r));
+    co_return r;
 }
 
 // Stores the result and returns the call's permit. A rejected move keeps its permit until the rejection is stored,

@@ -99,6 +99,7 @@ private:
     // execute_calls.cpp
     void start_calls(call_priority priority, std::vector<call> calls);
     async::task<void> execute_call(call c);
+    async::task<call_outcome> send_call(call c);
     async::task<void> finish_call(call_outcome r);
     async::task<void> save_results(std::vector<call_outcome> results);
     void after_settlement(const settlement_result& s);
@@ -151,7 +152,7 @@ private:
     async::batcher<call_outcome> results_;
     async::task_group calls_;
     std::set<std::string> reading_;     // subscriptions whose list is being read, or waits for its turn
-    std::multiset<base::uuid> awaited_; // buyers with a call in flight in this process
+    std::multiset<base::uuid> awaited_; // buyers whose call from this process has no stored outcome yet
     std::map<std::int64_t, steady::time_point> health_recorded_at_; // courses recently recorded as healthy
     bool stopping_ = false;
     async::thread_pool image_workers_; // threads that decode posters

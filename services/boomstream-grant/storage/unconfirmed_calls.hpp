@@ -41,8 +41,8 @@ struct requeued_calls
     settlement_result settled;
 };
 // Makes the calls of unknown outcome due whose asked_until has passed. A crash before the commit changes nothing.
-// `awaited`: buyers whose responses this process still waits for. They are left out, because their asked_until
-// passes early if the database's clock is set forward.
+// `awaited`: buyers whose responses this process has yet to receive or store. They are left out, because their
+// asked_until can pass while the database is slow, or when its clock is set forward.
 requeued_calls requeue_unknown_outcome_calls(
     db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& awaited);
 

@@ -76,6 +76,36 @@ TEST_CASE("a clock that is set forward does not make a call unknown while its re
     CHECK(w.stub.added["SUB11/123456789"] == 1);
 }
 
+TEST_CASE("a call is not repeated while its response waits for the database")
+{
+    world w;
+    add_small_course(w);
+    const auto anna = w.add_user(101);
+    w.add_user(102, "222222222");
+    w.sql(R"(
+    create sequence access.attempts;
+    create function access.time_out() returns trigger language plpgsql security definer as $$ begin
+      perform nextval('access.attempts');
+      raise query_canceled;
+    end $$;
+    create trigger time_out before update on access.buyers for each row when (new.state = 'live')
+      execute function access.time_out())");
+    w.stub.next = {failure_mode::cut_before};
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.record_and_deliver_pass(102, 12);
+        co_await w.wait_for_unknown_outcome();
+        co_await w.record_and_deliver_pass(101, 11);
+        co_await w.until("a failed attempt to save",
+            [&] { return w.query_number("select is_called::int from access.attempts") == 1; });
+        w.expire_call_claims();
+        co_await w.until("the other call is repeated", [&] { return w.stub.added["SUB12/222222222"] == 1; });
+        w.sql("create or replace function access.time_out() returns trigger language plpgsql"
+              " as 'begin return new; end'");
+        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+    });
+    CHECK(w.stub.added["SUB11/123456789"] == 1);
+}
+
 TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
 {
     world w;
