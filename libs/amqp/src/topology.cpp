@@ -168,10 +168,11 @@ void declare_topology(const settings& s, const topology& t)
     auto patient = s;
     patient.connect_timeout = first_declare_timeout;
     auto c = connect_to_any(patient, "topology");
-    // Deleting these exchanges also removes the bindings of earlier versions, which AMQP can't list.
+    // Deleting this exchange also removes the bindings of earlier versions, which AMQP can't list.
     // Meanwhile events wait in their outbox or in the `unheard` queue.
-    for (const auto& name : {listeners_exchange(s.prefix), unrouted_exchange(s.prefix)})
-        c->delete_exchange(name);
+    // Never delete an exchange that has topic permissions: RabbitMQ 4.2 deletes them with it, and closes the
+    // connection with INTERNAL_ERROR if only they exist.
+    c->delete_exchange(listeners_exchange(s.prefix));
     declare_all(*c, s, t);
     c->close();
 }

@@ -196,3 +196,22 @@ TEST_CASE("a daemon's login allows its own work and no access to other daemons' 
     for (const auto& q : whole.queues)
         CHECK(inspector.queue_depth(broker.prefix() + "." + q.name).has_value());
 }
+
+// RabbitMQ 4.2 stores a topic permission under its exchange, so only there can this test fail.
+TEST_CASE("topic permissions may precede their exchanges, and survive another declaration")
+{
+    if (std::getenv("TEST_RABBITMQCTL") == nullptr) {
+        WARN("left out: TEST_RABBITMQCTL is not set");
+        return;
+    }
+    const amqp::topology no_queues;
+    testkit::broker broker(no_queues);
+    amqp::delete_topology(broker.settings(), no_queues);
+    const logins as(broker);
+
+    amqp::declare_topology(broker.settings(), no_queues);
+    amqp::declare_topology(broker.settings(), no_queues);
+
+    CHECK(rabbitmqctl("eval '[_, _] = rabbit_auth_backend_internal:list_user_topic_permissions(<<\"" +
+                      as.users.at("web-gateway").user + "\">>).'"));
+}
