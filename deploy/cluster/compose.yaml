@@ -51,6 +51,8 @@ x-rabbitmq-environment: &rabbitmq-environment
   RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: -run file eval /cluster/quorum-guard.erl
 
 x-rabbitmq-files:
+  # Without nocopy, the empty volume would take the owner of the image's /srv, and broker-config could not write to it.
+  - &definitions broker-config:/srv:ro,nocopy
   - &settings ../cluster/rabbitmq.conf:/cluster/rabbitmq.conf:ro
   - &members ../cluster/members.conf:/cluster/members.conf:ro
   - &guard ../cluster/kubernetes/quorum-guard.erl:/cluster/quorum-guard.erl:ro
@@ -73,7 +75,7 @@ services:
     <<: *rabbitmq
     hostname: rabbitmq-1
     environment: {<<: *rabbitmq-environment, RABBITMQ_NODENAME: "rabbit@rabbitmq-1"}
-    volumes: ["rabbitmq-1:/var/lib/rabbitmq", "broker-config:/srv:ro", *settings, *members, *guard]
+    volumes: ["rabbitmq-1:/var/lib/rabbitmq", *definitions, *settings, *members, *guard]
 
   etcd-2: {<<: *patroni, command: ["/server", "etcd", "2"], volumes: ["etcd-2:/var/lib/etcd"]}
   postgres-2: {<<: *patroni, command: ["/server", "postgresql", "2"], volumes: ["postgres-2:/var/lib/postgresql"]}
@@ -81,7 +83,7 @@ services:
     <<: *rabbitmq
     hostname: rabbitmq-2
     environment: {<<: *rabbitmq-environment, RABBITMQ_NODENAME: "rabbit@rabbitmq-2"}
-    volumes: ["rabbitmq-2:/var/lib/rabbitmq", "broker-config:/srv:ro", *settings, *members, *guard]
+    volumes: ["rabbitmq-2:/var/lib/rabbitmq", *definitions, *settings, *members, *guard]
 
   etcd-3: {<<: *patroni, command: ["/server", "etcd", "3"], volumes: ["etcd-3:/var/lib/etcd"]}
   postgres-3: {<<: *patroni, command: ["/server", "postgresql", "3"], volumes: ["postgres-3:/var/lib/postgresql"]}
@@ -89,7 +91,7 @@ services:
     <<: *rabbitmq
     hostname: rabbitmq-3
     environment: {<<: *rabbitmq-environment, RABBITMQ_NODENAME: "rabbit@rabbitmq-3"}
-    volumes: ["rabbitmq-3:/var/lib/rabbitmq", "broker-config:/srv:ro", *settings, *members, *guard]
+    volumes: ["rabbitmq-3:/var/lib/rabbitmq", *definitions, *settings, *members, *guard]
 
 volumes:
   etcd-1:
