@@ -226,6 +226,9 @@ TEST_CASE("the table of students follows the list's filter, whatever its length"
     insert into fixture.v_enrolments (course_id, stepik_user_id)
     select case when n <= 1000 then 5 else 6 end, 1000 + n from generate_series(1, 1100) n;
     insert into accounts.people_in_need (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
+    // Without the real table's index and statistics, each student reads all enrolments.
+    c.g.sql("create index on fixture.v_enrolments (stepik_user_id); "
+            "analyze fixture.v_enrolments, accounts.users");
     CHECK(std::ranges::count(clara.get("/admin/students/csv").text, '\n') == 1002);
     CHECK(clara.get("/admin/students?show=stuck").contains("href=\"/admin/students/csv?audience=stuck\""));
     const auto stuck = clara.get("/admin/students/csv?show=stuck");
