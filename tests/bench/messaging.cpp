@@ -284,7 +284,7 @@ relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topolo
                 co_await pool.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, slice); });
             }
             outbox::relay relay{loop.get_executor(), pool, noting};
-            const auto before = co_await pool.read_once(db_maintenance_counts);
+            const auto before = co_await pool.snapshot(db_maintenance_counts);
             const auto start = clock_type::now();
             co_await relay.start();
             // Do not poll the table meanwhile: counting it 50 times a second would slow the relay.
@@ -297,7 +297,7 @@ relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topolo
             }
             const auto took = seconds_since(start);
             out.relay_rate = static_cast<double>(envelopes.size()) / took;
-            const auto after = co_await pool.read_once(db_maintenance_counts);
+            const auto after = co_await pool.snapshot(db_maintenance_counts);
             out.relay_trace = fmt::format(
                 "relay {:.2f} s, {:.2f} of them with something at the broker (a batch at most {:.2f}); checkpoints {}, vacuums {}",
                 took, noting.busy, noting.max_duration, after.first - before.first,
