@@ -2,15 +2,50 @@
 
 #include "coursegate/amqp/queue_inspector.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "queue_scan.hpp"
 #include "retry_copies.hpp"
 #include "topology_declaration.hpp"
 #include "topology_names.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
 namespace coursegate::amqp {
+
+namespace {
+
+// Sends the probes of one check. They share a connection, because a login costs the broker more than a probe.
+class prober
+{
+public:
+    explicit prober(settings s) : configuration_(std::move(s)) {}
+
+    bool is_routed(const std::string& routing_key)
+    {
+        copy probe;
+        probe.message_id = base::to_string(base::new_uuid());
+        probe.type = probe_type;
+        if (!sender_)
+            sender_.emplace(configuration_);
+        try {
+            sender_->send({events_exchange(configuration_.prefix), routing_key, probe}, [] {});
+            sender_->wait_for_all_confirms();
+            return true;
+        }
+        catch (const copy_rejected&) {
+            sender_.reset(); // the broker closes the channel if the exchange is missing
+            return false;
+        }
+    }
+
+private:
+    settings configuration_;
+    std::optional<sender> sender_;
+};
+
+} // namespace
 
 struct topology_guard::impl
 {
@@ -18,14 +53,6 @@ struct topology_guard::impl
         : configuration(std::move(s)), wanted(std::move(t)), link(connect_to_any(configuration, "caretaker")),
           messages(configuration)
     {}
-
-    bool is_probe_routed(const std::string& probe)
-    {
-        copy c;
-        c.message_id = base::to_string(base::new_uuid());
-        c.type = probe_type;
-        return messages.publish(probe, c);
-    }
 
     settings configuration;
     topology wanted;
@@ -68,6 +95,7 @@ std::vector<std::string> topology_guard::find_unbound()
 {
     std::vector<std::string> out;
     bool events_pass_by = false;
+    prober probes(impl_->configuration);
     for (const auto& q : impl_->wanted.queues) {
         const auto full = full_name(impl_->configuration.prefix, q.name);
         const auto state = impl_->link->inspect_queue(full);
@@ -78,7 +106,7 @@ std::vector<std::string> topology_guard::find_unbound()
         else if (!impl_->unconsumed.insert(q.name).second)
             continue;
         const auto lost = std::count_if(queue_binding_ids.begin(), queue_binding_ids.end(),
-            [&](const char* binding) { return !impl_->is_probe_routed(probe_key(q.name, binding)); });
+            [&](const char* binding) { return !probes.is_routed(probe_key(q.name, binding)); });
         if (lost == 0)
             continue;
         events_pass_by = events_pass_by || lost == std::ssize(queue_binding_ids);

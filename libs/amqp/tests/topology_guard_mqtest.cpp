@@ -100,6 +100,18 @@ TEST_CASE("a removed binding fails the consumer's health check, loses no event, 
     CHECK(handled == std::vector<std::int64_t>{1, 2, 3, 4});
 }
 
+TEST_CASE("the probes of one check share a connection")
+{
+    auto wanted = one_queue();
+    wanted.queues.push_back(test_queue("second"));
+    fixture f(wanted);
+    testkit::tcp_proxy proxy{f.broker.url()};
+    topology_guard care(via_proxy(proxy, f.broker.settings()), f.wanted);
+    const auto before = proxy.accepted_connections();
+    CHECK(care.find_unbound().empty());
+    CHECK(proxy.accepted_connections() - before == 1);
+}
+
 TEST_CASE("events are held back for a queue that has lost both bindings")
 {
     auto two = one_queue();
