@@ -55,7 +55,7 @@ public:
     // Removes and returns up to `limit` messages (tests).
     std::vector<dead_letter> drain(const std::string& queue, std::size_t limit);
 
-    // Publishes one message to the events exchange on a new connection (tests); true when confirmed and routed.
+    // Publishes one message to the events exchange on a new connection; true when confirmed and routed.
     bool publish(const std::string& routing_key, const copy& c);
 
 private:
