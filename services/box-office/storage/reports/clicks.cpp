@@ -1,5 +1,7 @@
 #include "storage/reports/clicks.hpp"
 
+#include "coursegate/db/transaction.hpp"
+
 namespace coursegate::box_office {
 namespace {
 
