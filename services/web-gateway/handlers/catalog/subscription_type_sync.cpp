@@ -2,6 +2,7 @@
 
 #include "handlers/catalog/credential_checks.hpp"
 #include "handlers/catalog/media_view.hpp"
+#include "storage/audit_log.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/catalog/subscriptions.hpp"
 
