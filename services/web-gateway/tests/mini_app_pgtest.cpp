@@ -19,7 +19,6 @@ namespace {
 
 constexpr const char* main_bot = "7654321:AAtest-token-of-the-main-bot";
 constexpr const char* video_bot = "7654322:AAtest-token-of-the-video-bot";
-constexpr std::int64_t annas_telegram = 424242;
 const header_list iframe_headers{{"Sec-Fetch-Dest", "iframe"}};
 
 struct launch

@@ -3,6 +3,8 @@
 
 #include "storage/search/search.hpp"
 
+#include "coursegate/db/transaction.hpp"
+
 using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace coursegate::web_gateway::tests;
