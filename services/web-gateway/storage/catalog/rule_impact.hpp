@@ -4,6 +4,7 @@
 #include "domain/catalog/media_map.hpp"
 #include "domain/course.hpp"
 
+#include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <map>
