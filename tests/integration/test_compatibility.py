@@ -20,6 +20,7 @@ COPIED = (
 API = "services/guest-list/openapi.yaml"
 EVENT = "services/billing/events/refund_made.v1.schema.json"
 MIGRATIONS = "services/guest-list/migrations/guests"
+SLICE = "services/box-office/slice.json"
 COURSE_FIELD = "course_id: {type: integer, format: int64, minimum: 1}"
 
 
@@ -70,6 +71,9 @@ def test_each_incompatible_change_is_named(tree):
         ),
         (f"{MIGRATIONS}/0002_links.sql", "", None, "0002_links.sql was released, and is now missing"),
         (f"{MIGRATIONS}/0000_early.sql", "", "select 1;", "0000_early.sql sorts before a released migration"),
+        (SLICE, '"order_id uuid"]', '"order_id uuid", "note text"]', "extension point tickets.v_tips was changed"),
+        (SLICE, '"view": "tickets.v_streams"', '"view": "tickets.v_live"', "point tickets.v_streams was removed"),
+        (SLICE, '"schemas": [', '"schemas": ["seats", ', "the first schema of box-office was changed"),
         ("services/billing/events/order_paid.v1.schema.json", "", None, "order_paid.v1.schema.json was removed"),
         (EVENT, '"required": ["refund_id", ', '"required": [', "refund_made.v1: `required`"),
         (EVENT, '"currency": {', '"unit": {', "refund_made.v1.currency was removed"),
@@ -104,6 +108,7 @@ def test_each_incompatible_change_is_named(tree):
 def test_additions_pass_and_must_be_frozen_for_a_release(tree):
     assert lint(tree, "--release").returncode == 0
     edit(tree, f"{MIGRATIONS}/9999_notes.sql", "", "alter table guests add note text;")
+    edit(tree, SLICE, '"extension_points": [', '"extension_points": [{"view": "tickets.v_new", "columns": ["a int"]},')
     edit(tree, EVENT, '"properties": {', '"properties": {"reason": {"type": "string"},')
     edit(tree, API, COURSE_FIELD, f"{COURSE_FIELD.replace('1}', '0}')}\n                note: {{type: string}}")
     edit(tree, API, "required: [course_id, email]", "required: [email]")
