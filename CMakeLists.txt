@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 include(libs/compiler.cmake)
-project(coursegate VERSION 0.1.0 LANGUAGES CXX C)
+project(coursegate VERSION 1.0.0 LANGUAGES CXX C)
 coursegate_check_compiler()
 
 # Options -------------------------------------------------------------------------------------------

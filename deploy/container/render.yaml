@@ -8,7 +8,7 @@ services:
     region: frankfurt
     dockerfilePath: ./deploy/docker/Dockerfile
     dockerContext: .
-    autoDeployTrigger: "off" # before 1.0.0, a new commit may reject the database
+    autoDeployTrigger: "off" # a migration cannot be undone, and one that is not released may still change
     healthCheckPath: /healthz
     maxShutdownDelaySeconds: 120 # as under systemd: the daemons finish the work that they have begun
     envVars:

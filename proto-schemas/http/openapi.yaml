@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Coursegate
-  version: 0.1.0
+  version: 1.0.0
   description: |
     The Coursegate JSON API gives programs access to what students, authors and staff can do on the site. To limit the
     damage from a leaked key, some actions are available only on the site: deleting your account, creating keys, linking

@@ -144,8 +144,8 @@ void migration_state::require_no_conflicts() const
     const auto others = conflicts.size() - listed.size();
     throw std::runtime_error(fmt::format(
         "the database's applied migrations differ from this version's files: {}{}. Nothing was changed. "
-        "Databases cannot be upgraded before version 1.0.0: run the version that migrated this one, or "
-        "start with an empty database",
+        "A newer version or an unreleased build has migrated this database: run that version, or restore "
+        "a backup that this one made",
         fmt::join(listed, ", "), others == 0 ? "" : fmt::format(", and {} more", others)));
 }
 
