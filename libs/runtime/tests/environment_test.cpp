@@ -344,7 +344,7 @@ TEST_CASE("--version prints the version, unknown arguments are rejected, and wit
 {
     std::string output;
     CHECK(run_with({"--version"}, output) == 0);
-    CHECK_THAT(output, Contains("stepik-sync 0."));
+    CHECK_THAT(output, Contains("stepik-sync " COURSEGATE_VERSION "\n"));
     CHECK(run_with({"--verbose"}, output) == 2);
     CHECK_THAT(output, Contains("unknown argument --verbose"));
     CHECK(run_with({"--help", "me"}, output) == 2);
