@@ -50,17 +50,15 @@ std::vector<router::segment> router::parse_pattern(const std::string& text)
 
 router::router(std::vector<route> routes) : routes_(std::move(routes))
 {
+    std::set<std::string> signatures;
     for (std::size_t i = 0; i < routes_.size(); ++i) {
         const auto segments = parse_pattern(routes_[i].pattern);
         // {a} and {b} match the same paths, so two such routes must differ in their method.
-        for (const auto& other : patterns_) {
-            const bool same = std::equal(segments.begin(), segments.end(), other.segments.begin(),
-                other.segments.end(), [](const segment& a, const segment& b) {
-                    return a.is_parameter == b.is_parameter && (a.is_parameter || a.text == b.text);
-                });
-            if (same && routes_[other.route].method == routes_[i].method)
-                throw std::logic_error("duplicate route " + routes_[i].method + " " + routes_[i].pattern);
-        }
+        auto signature = routes_[i].method;
+        for (const auto& s : segments)
+            signature += s.is_parameter ? "/{parameter}" : "/" + s.text;
+        if (!signatures.insert(std::move(signature)).second)
+            throw std::logic_error("duplicate route " + routes_[i].method + " " + routes_[i].pattern);
         patterns_.push_back(pattern{segments, i});
     }
     std::stable_sort(patterns_.begin(), patterns_.end(), [](const pattern& a, const pattern& b) {
