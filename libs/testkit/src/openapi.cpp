@@ -1,5 +1,6 @@
 #include "coursegate/testkit/openapi.hpp"
 
+#include <boost/algorithm/string/replace.hpp>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
@@ -55,8 +56,8 @@ nlohmann::json load_openapi_file(const std::string& file)
     if (!in)
         throw std::runtime_error("can't read " + file);
     const std::string text((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
-    return to_json(YAML::Load(
-        std::regex_replace(text, std::regex(R"((\.\./)+proto-schemas/http/openapi\.yaml#)"), "#")));
+    // A module refers to the gateway's components, which the constructor copies into its document.
+    return to_json(YAML::Load(boost::replace_all_copy(text, "../../proto-schemas/http/openapi.yaml#", "#")));
 }
 
 bool matches_type(const std::string& type, const nlohmann::json& value)
@@ -89,6 +90,8 @@ std::vector<std::string> path_segments(const std::string& path)
 
 openapi::openapi(const std::string& file) : root_(load_openapi_file(file))
 {
+    if (file == gateway_spec_path)
+        return;
     const auto shared = load_openapi_file(gateway_spec_path);
     for (const auto& kind : shared["components"].items())
         for (const auto& one : kind.value().items())
