@@ -19,6 +19,11 @@ function(precompile name)
   string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
   separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}")
   get_directory_property(options COMPILE_OPTIONS)
+  # Sanitized programs spend much of their time in the strings, containers and JSON of this object, which is compiled
+  # only once. Test programs link it first, so the object of their own header stays quick to compile.
+  if(SANITIZE AND name STREQUAL common)
+    list(APPEND options -O1)
+  endif()
   add_custom_command(
     OUTPUT ${object}
     COMMAND ${CMAKE_CXX_COMPILER} ${flags} ${options} -w -ffunction-sections -fdata-sections -c ${header} -o ${object}
