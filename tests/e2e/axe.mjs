@@ -6,15 +6,33 @@ const source = await readFile(createRequire(import.meta.url).resolve('axe-core/a
 // The rules that depend on the theme.
 export const colorRules = { runOnly: ['color-contrast', 'link-in-text-block'] };
 
+// Not a script tag: the site's Content-Security-Policy would rightly refuse it. As an init script, the half megabyte is
+// sent and compiled once for a tab, and not for each page that the tab opens.
+const loader = `globalThis.loadAxe = () => {${source}\n}; undefined`;
+
+async function addLoader(pageOrFrame) {
+  if (await pageOrFrame.evaluate(() => 'loadAxe' in globalThis)) return;
+  await (pageOrFrame.page?.() ?? pageOrFrame).addInitScript(loader);
+  await pageOrFrame.evaluate(loader);
+}
+
+// A click returns when the next page begins, and the Mini App shows a part before its stylesheet has come.
+async function waitForStyles(page) {
+  const isStyled = () => document.readyState !== 'loading'
+    && [...document.querySelectorAll('link[rel=stylesheet]')].every((link) => link.sheet);
+  // A wait loads Playwright's own large script into the page, and most pages are ready.
+  if (await page.evaluate(isStyled).catch(() => false)) return;
+  await page.waitForFunction(isStyled, null, { polling: 50, timeout: 120_000 });
+}
+
 // `others`: selectors of third-party content. `rules`: all that axe has, or what its option runOnly says.
 export async function assertAccessible(page, what, { others = [], rules = {} } = {}) {
-  // A click returns when the next page begins, and the Mini App shows a part before its stylesheet has come.
-  await page.waitForFunction(() => document.readyState !== 'loading'
-    && [...document.querySelectorAll('link[rel=stylesheet]')].every((link) => link.sheet), null, { polling: 50, timeout: 120_000 });
-  // Not by a script tag: the site's Content-Security-Policy would rightly refuse it.
-  if (await page.evaluate(() => !globalThis.axe)) await page.evaluate(source);
-  const { violations } = await page.evaluate(([not, only]) => axe.run({ exclude: not.map((one) => [one]) },
-    { ...only, resultTypes: ['violations'] }), [others, rules]);
+  await waitForStyles(page);
+  await addLoader(page);
+  const violations = await page.evaluate(async ([not, only]) => {
+    if (!globalThis.axe) loadAxe();
+    return (await axe.run({ exclude: not.map((one) => [one]) }, { ...only, resultTypes: ['violations'] })).violations;
+  }, [others, rules]);
   if (violations.length > 0) {
     throw new Error(`${what}:\n` + violations.map((v) =>
       `${v.id}: ${v.help}\n${v.nodes.map((n) => `  ${n.html}\n  ${n.failureSummary}`).join('\n')}`).join('\n'));

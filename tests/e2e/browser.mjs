@@ -13,7 +13,9 @@ export const flags = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-f
 // The headless shell is Chromium without tabs and toolbars, and spares a test a third of its processor time. Only the whole browser has a camera.
 export function launch() {
   const hasCamera = flags.includes('--use-fake-device-for-media-stream');
-  return chromium.launch({ executablePath: hasCamera ? '/usr/bin/chromium' : '/usr/bin/chromium-headless-shell', args: flags });
+  if (hasCamera) return chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+  // A test leaves each page within a second, so V8's optimising compilers cost more than they save.
+  return chromium.launch({ executablePath: '/usr/bin/chromium-headless-shell', args: [...flags, '--js-flags=--no-maglev,--no-turbofan'] });
 }
 
 // Runs `visit(page, screen)` on each screen; throws with everything that was wrong on it. `expected` are console messages
