@@ -59,13 +59,17 @@ def test_each_provider_renews_at_the_agreed_price_until_cancelled(shop):
     dearer = [{"currency": currency, "amount": "900"} for currency, _ in PRICES.values()]
     shop.add_product("Python club", shop.product, prices=dearer)
 
-    shop.run_until(shop.now() + 33 * DAY)
+    # A reminder expires at the renewal, so the clock must not get there before the bot has sent it.
+    shop.run_until(shop.now() + 28 * DAY)
+    reminders = [who.phone.wait_for_message("renews soon", "Next payment:") for who in everybody]
+    assert all(len(shop.periods(who)) == 1 for who in everybody)
+
+    shop.run_until(shop.now() + 5 * DAY)
     assert not shop.has_access(once)
-    for who in everybody:
+    for who, reminder in zip(everybody, reminders):
         first, second = shop.periods(who)
         assert (second[1], second[2]) == (PRICES[who.provider][1], first[3])
         assert shop.has_access(who)
-        reminder = who.phone.wait_for_message("renews soon", "Next payment:")
         assert who.phone.wait_for_message("is renewed")["message_id"] > reminder["message_id"]
         assert not any("expires soon" in m.get("text", "") for m in who.phone.messages())
 
