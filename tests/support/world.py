@@ -89,18 +89,21 @@ def free_port():
             return port
 
 
-def eventually(limit, what, probe, every=0.05):
-    """Polls probe() until it is truthy; raises Failed(what) with the last result after `limit` seconds."""
+def eventually(limit, what, probe, every=None):
+    """Polls probe() until it is truthy; raises Failed(what) with the last result after `limit` seconds.
+
+    `every` is the pause between probes, in seconds. By default it is twice the probe's own time, from 0.05 to 0.5,
+    because a slow probe would otherwise take the processor from the daemons for which the test is waiting."""
     deadline = time.monotonic() + limit
     last = None
-    while time.monotonic() < deadline:
+    while (began := time.monotonic()) < deadline:
         try:
             last = probe()
             if last:
                 return last
         except (OSError, http.client.HTTPException, psycopg2.OperationalError) as fault:
             last = fault
-        wait(every)
+        wait(min(max(2 * (time.monotonic() - began), 0.05), 0.5) if every is None else every)
     raise Failed(f"not within {limit:.0f} s: {what}; last: {last!r}")
 
 
