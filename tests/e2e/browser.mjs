@@ -11,11 +11,11 @@ export const flags = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-f
   '--disable-component-update', '--disable-sync'];
 
 // The headless shell is Chromium without tabs and toolbars, and spares a test a third of its processor time. Only the whole browser has a camera.
-export function launch() {
+// Most tests leave a page within a second, so V8's optimising compilers cost more than they save. A test that `isTimed` keeps them.
+export function launch({ isTimed = false } = {}) {
   const hasCamera = flags.includes('--use-fake-device-for-media-stream');
-  if (hasCamera) return chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
-  // A test leaves each page within a second, so V8's optimising compilers cost more than they save.
-  return chromium.launch({ executablePath: '/usr/bin/chromium-headless-shell', args: [...flags, '--js-flags=--no-maglev,--no-turbofan'] });
+  const args = hasCamera || isTimed ? flags : [...flags, '--js-flags=--no-maglev,--no-turbofan'];
+  return chromium.launch({ executablePath: hasCamera ? '/usr/bin/chromium' : '/usr/bin/chromium-headless-shell', args });
 }
 
 // Runs `visit(page, screen)` on each screen; throws with everything that was wrong on it. `expected` are console messages

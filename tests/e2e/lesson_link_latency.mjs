@@ -6,7 +6,7 @@ import { signInByLink } from './sign_in.mjs';
 const [site, stepik, facts] = process.argv.slice(2);
 const { course, lessons, students } = JSON.parse(facts);
 const seconds = [];
-const browser = await launch();
+const browser = await launch({ isTimed: true });
 try {
   const page = await browser.newPage({ locale: 'en-GB' });
   for (const lesson of lessons) {

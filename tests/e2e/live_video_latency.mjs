@@ -115,5 +115,5 @@ await inBrowser('live-picture', async ({ signedIn }) => {
   await expectText(iphone, 'Вы продолжили');
   await waitForPlayback(desk);
   figures['returned, until the picture stands'] = await waitUntilStalled(desk, () => backstage('refund'), 'Билет возвращён');
-});
+}, { isTimed: true });
 console.log(JSON.stringify(figures));

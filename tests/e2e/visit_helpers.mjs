@@ -7,9 +7,9 @@ import { initData } from './telegram_init_data.mjs';
 const [site, images] = process.argv.slice(2);
 
 // Runs `visits({ signedIn, inMiniApp, checkPage })`, and fails on any error in a console. Screenshots begin with
-// `part`.
-export async function inBrowser(part, visits) {
-  const browser = await launch();
+// `part`. `launchOptions` are those of launch().
+export async function inBrowser(part, visits, launchOptions) {
+  const browser = await launch(launchOptions);
   const errors = [];
   async function blank(screen, options = {}) {
     const page = await (await browser.newContext({ ...screens[screen], locale: 'ru-RU', ...options })).newPage();
