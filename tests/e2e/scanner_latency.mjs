@@ -51,7 +51,7 @@ async function readByJsQR(frames) {
 }
 
 useCamera(film);
-const browser = await launch({ isTimed: true });
+const browser = await launch();
 try {
   const phones = [await openScanner(browser, site, links[0]), await openScanner(browser, site, links[1])];
   const half = papers.length / 2;
