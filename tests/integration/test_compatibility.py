@@ -51,7 +51,8 @@ def frozen(tmp_path_factory):
         shutil.copy(path, tree / path.relative_to(ROOT))
     (tree / "tests/contract").mkdir()
     set_version(tree, "1.0.0")
-    assert "is not frozen" in lint(tree).stderr
+    assert "nothing is released yet" in lint(tree).stdout
+    assert "is not frozen" in lint(tree, "--release").stderr
     assert lint(tree, "--freeze").returncode == 0
     return tree
 
