@@ -7,7 +7,7 @@
 # Point-in-time restore, by the container's clock (UTC). The first line says what is lost, and changes nothing. The
 # second saves the cancellations of subscriptions once nobody can add one, and the fifth repeats them. The fourth prints
 # the .env of that time, if yours has changed since: if its SECRET_KEY differs, append it (SECRET_KEY=current,old) before
-# the last line.
+# the last line. If PostgreSQL does not start, begin with the third line.
 #   docker compose exec postgres backup restore --to 14:05
 #   docker compose stop && docker compose up -d --wait postgres && docker compose exec postgres backup restore --to 14:05
 #   docker compose stop && docker compose run --rm postgres backup restore --to 14:05 --yes
@@ -23,7 +23,7 @@ services:
         FROM postgres:18.6
         RUN apt-get update && apt-get install -y --no-install-recommends pgbackrest && rm -rf /var/lib/apt/lists/*
         COPY --chmod=755 backup /usr/local/bin/backup
-    environment: {PGUSER: coursegate, BACKUP_SCRATCH: /backups, COURSEGATE_SETTINGS: /production/.env}
+    environment: {PGUSER: coursegate, BACKUP_SCRATCH: /backups, BACKUP_SERVER_HOST: postgres, COURSEGATE_SETTINGS: /production/.env}
     volumes:
       - backups:/backups
       - backup-settings:/etc/pgbackrest

@@ -1,14 +1,24 @@
 """deploy/package/backup with a PostgreSQL server of its own: backups, their verification, and point-in-time recovery of
 the database and the settings."""
 import os
-import pathlib
 import shutil
-import tempfile
 
 import pytest
 
+from support.backups import (
+    AS_POSTGRES,
+    BACKUP,
+    add_person,
+    archive_segment,
+    backed_up_installation,
+    list_users,
+    past_moment,
+    postgres,
+    refusal,
+    sql,
+)
 from support.external_commands import attempt, run
-from support.world import ROOT, World, eventually, wait
+from support.world import wait
 
 pytestmark = [
     pytest.mark.long("operations"),
@@ -17,8 +27,7 @@ pytestmark = [
     pytest.mark.timeout(10 * 60),
 ]
 
-BACKUP = ROOT / "deploy/package/backup"
-AS_POSTGRES = ("runuser", "-u", "postgres", "--") if os.geteuid() == 0 else ()
+core_only = pytest.mark.parametrize("installation", [()], indirect=True, ids=["core"])
 # As if a part of the database had been lost.
 INCONSISTENT_ROWS = """
 insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane)
@@ -41,80 +50,10 @@ insert into billing.subscriptions (subscription_id, payment_id, paid_until, rene
 """
 
 
-def postgres(tool, *arguments, **options):
-    return run(*AS_POSTGRES, tool, *arguments, cwd="/", **options)
-
-
-def sql(script):
-    return postgres("psql", "-XqAt1", "-v", "ON_ERROR_STOP=1", "-d", "coursegate", "-f", "-", input=script)
-
-
-def add_person(name):
-    sql(f"insert into accounts.users (id, email) values (gen_random_uuid(), '{name}@example.org')")
-
-
-def list_users():
-    return sql("select email from accounts.users order by email").replace("@example.org", "").split()
-
-
-def migrated_database(modules):
-    with World("backup", modules=modules) as world:
-        return run("pg_dump", "--no-owner", "--no-privileges", world.database_url())
-
-
-class Installation:
-    def __init__(self, folder):
-        self.folder, self.data, self.repository = folder, folder / "data", folder / "repository"
-        self.settings, self.config = folder / "coursegate.env", folder / "backup.conf"
-
-    def create(self, dump):
-        if AS_POSTGRES:
-            shutil.chown(self.folder, "postgres", "postgres")
-        self.folder.chmod(0o755)
-        postgres("initdb", "-D", self.data, "--auth=trust", "--locale=C.UTF-8")
-        with open(self.data / "postgresql.conf", "a") as config:
-            config.write(f"listen_addresses = ''\nunix_socket_directories = '{self.folder}'\n")
-            config.write("archive_mode = on\narchive_command = 'false'\n")
-        self.start()
-        postgres("createdb", "coursegate")
-        sql(dump)
-        self.settings.write_text("SECRET_KEY=of-this-installation\n")
-        run(BACKUP, "setup", self.repository, "repo1-retention-diff=3")
-
-    def start(self):
-        log = self.folder / "log"
-        started = attempt(*AS_POSTGRES, "pg_ctl", "-D", self.data, "-swt", 60, "-l", log, "start", cwd="/")
-        assert started.returncode == 0, log.read_text()[-2000:]
-
-    def stop(self):
-        postgres("pg_ctl", "-D", self.data, "-s", "-m", "immediate", "stop")
-
-    def restore(self, moment):
-        run(BACKUP, "restore", "--to", moment, "--yes")
-        self.start()
-        eventually(120, "the recovery has ended", lambda: sql("select pg_is_in_recovery()") == "f", every=0.1)
-
-
 @pytest.fixture
 def installation(monkeypatch, request):
-    monkeypatch.setenv("PATH", os.environ["TEST_POSTGRES_BIN"], prepend=os.pathsep)
-    dump = migrated_database(modules=getattr(request, "param", None))
-    with tempfile.TemporaryDirectory() as folder:  # the user postgres cannot enter tmp_path
-        new = Installation(pathlib.Path(folder))
-        for name in ("PGUSER", "PGPASSWORD", "PGDATABASE"):  # tests/run has set them for its own server
-            monkeypatch.delenv(name, raising=False)
-        monkeypatch.setenv("PGHOST", folder)
-        monkeypatch.setenv("PGPORT", "5432")
-        monkeypatch.setenv("BACKUP_CONFIG", str(new.config))
-        monkeypatch.setenv("COURSEGATE_SETTINGS", str(new.settings))
-        monkeypatch.setenv("COURSEGATE_CTL", "/bin/echo")
-        monkeypatch.setenv("MIGRATE_DATABASE_URL", "postgresql:///coursegate")
-        try:
-            new.create(dump)
-            yield new
-        finally:
-            if (new.data / "postmaster.pid").exists():
-                new.stop()
+    with backed_up_installation(monkeypatch, getattr(request, "param", None)) as new:
+        yield new
 
 
 def test_unwritable_storage_is_refused_and_backups_continue(installation):
@@ -133,9 +72,10 @@ def test_a_step_that_hangs_is_ended(installation, monkeypatch):
     failed = attempt(BACKUP)
     assert failed.returncode != 0 and "pgbackrest" in failed.stderr
     assert sql("select problem <> '' from accounts.backups where what = 'backup'") == "t"
+    assert "pgbackrest" in refusal("--yes")
 
 
-@pytest.mark.parametrize("installation", [[]], indirect=True, ids=["core"])
+@core_only
 def test_backups_need_no_module(installation):
     moment = sql("select now()")
     add_person("anna")
@@ -181,9 +121,7 @@ def test_damaged_database_is_detected_and_restored_to_any_moment(installation):
     after_clara = sql("select now()")
     assert_verification_finds_inconsistent_rows()
 
-    sql("select pg_switch_wal()")
-    unarchived = "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'"
-    eventually(60, "the log is archived", lambda: sql(unarchived) == "0", every=0.1)
+    archive_segment()
     assert " new users 1," in run(BACKUP, "restore", "--to", before_clara)
     assert list_users() == ["anna", "boris", "clara"]
 
@@ -207,3 +145,95 @@ def test_damaged_database_is_detected_and_restored_to_any_moment(installation):
         assert settings.read_text().strip() == "SECRET_KEY=of-today,of-yesterday,of-this-installation"
         assert list_users() == ["anna", "boris", third_person]
     run(BACKUP, "prove")  # needs a backup that leads to this timeline, which the newest does not
+
+
+@core_only
+def test_a_target_that_cannot_be_reached_is_refused(installation):
+    add_person("anna")
+    before_gap = past_moment()
+    add_person("boris")
+    archive_segment()
+    add_person("clara")
+    (segment,) = installation.repository.rglob(f"{archive_segment()}-*")
+    after_gap = past_moment()
+    sql("checkpoint")  # the server drops its own copy of the segment
+    assert "there is no backup from before" in refusal("--to", "yesterday", "--yes")
+
+    intact = segment.read_bytes()
+    segment.write_bytes(intact[:100])
+    assert "damaged" in refusal("--yes")
+    segment.unlink()
+    assert "has a gap" in refusal("--yes")
+    assert "The last transaction that can be restored" in refusal("--to", after_gap, "--yes")
+    assert "has a gap" in attempt(BACKUP, "prove").stderr
+    assert "new users 2," in run(BACKUP, "restore", "--to", before_gap)
+    segment.write_bytes(intact)
+
+    installation.stop()
+    assert "ends before that time" in refusal("--to", run("sh", "-c", "date -Ins; sleep 1"), "--yes")
+    next(installation.repository.glob("backup/coursegate/*F/bundle/1")).write_bytes(b"damaged")
+    refusal("--yes")
+    installation.repository.chmod(0)
+    assert "unreadable" in refusal("--yes")
+    installation.repository.chmod(0o750)
+    installation.start()
+    assert list_users() == ["anna", "boris", "clara"]
+    add_person("dmitry")
+    archive_segment()  # the refusals have archived no incomplete segment
+
+
+@core_only
+def test_changes_made_with_archiving_switched_off_are_kept(installation, monkeypatch):
+    installation.stop()
+    with open(installation.data / "postgresql.auto.conf", "a") as config:
+        config.write("archive_mode = off\n")
+    installation.start()
+    add_person("anna")
+    assert "not archived" in refusal("--yes")
+    monkeypatch.setenv("BACKUP_SERVER_HOST", str(installation.folder))  # as with Compose
+    assert "still running" in refusal("--yes")
+    installation.stop()
+    installation.restore()
+    assert list_users() == ["anna"]
+
+
+@core_only
+def test_an_interrupted_restore_can_be_repeated(installation, monkeypatch):
+    add_person("anna")
+    installation.stop()
+    wrapper, real = installation.folder / "pgbackrest", shutil.which("pgbackrest")
+    kill = f"kill -9 $(cat {installation.folder}/pid); exit 1"
+    for step, fault in (
+        ("archive-push", "exit 1"),
+        ("archive-push", kill),
+        ("--delta", f"rm -r {installation.data}/pg_wal {installation.data}/base; {kill}"),
+    ):
+        wrapper.write_text(f'#!/bin/sh\ncase "$*" in *{step}*) {fault} ;; esac\nexec {real} "$@"\n')
+        wrapper.chmod(0o755)
+        with monkeypatch.context() as patch:
+            patch.setenv("PATH", str(installation.folder), prepend=os.pathsep)
+            # As the server's user, so that the wrapper may kill the script.
+            script = f"echo $$ >{installation.folder}/pid; exec bash {shutil.copy(BACKUP, installation.folder)} restore --yes"
+            assert attempt(*AS_POSTGRES, "sh", "-c", script, cwd="/").returncode != 0
+        assert (installation.data / "global/pg_control").exists() == (fault == "exit 1")
+    installation.restore()
+    assert list_users() == ["anna"]
+
+
+@core_only
+def test_a_dropped_database_and_a_new_server_are_restored(installation):
+    add_person("anna")
+    moment = past_moment()
+    add_person("boris")
+    postgres("dropdb", "coursegate")
+    installation.restore(moment)
+    assert list_users() == ["anna"]
+    add_person("clara")
+    archive_segment()
+
+    installation.stop()
+    shutil.rmtree(installation.data)
+    installation.start_new_server()
+    assert "another PostgreSQL server" in run(BACKUP, "restore")
+    installation.restore()
+    assert list_users() == ["anna", "clara"]
