@@ -282,6 +282,15 @@ tests:
       - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]}
       - {eval_time: 45m, expr: *ringing, exp_samples: [{labels: '{alertname="BackupOld"}', value: 2}]}
 
+  - name: the WAL archive fails for twenty minutes
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_backup_failed{what="archive"}', values: '0x5 1x20 0x10'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *ringing}
+      - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="ArchiveFails"}', value: 1}]}
+      - {eval_time: 30m, expr: *ringing}
+
   - name: no backups, then unverified backups, then verified ones
     interval: 1m
     input_series:

@@ -304,8 +304,17 @@ groups:
         annotations:
           summary: The TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           runbook: docs/operations/runbook.md#certificateends
+      - alert: ArchiveFails # the WAL that waits can fill the disk within a day
+        expr: max(coursegate_backup_failed{what="archive"}) == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: Database changes are not being archived
+          runbook: docs/operations/runbook.md#archivefails
       - alert: BackupOld # a backup and a test restore run each night
-        expr: max by (what) (coursegate_backup_age_seconds) > 26 * 3600 or max by (what) (coursegate_backup_failed) == 1
+        expr: >-
+          max by (what) (coursegate_backup_age_seconds{what!="archive"}) > 26 * 3600
+          or max by (what) (coursegate_backup_failed{what!="archive"}) == 1
         for: 10m
         labels: {severity: ticket}
         annotations:

@@ -59,6 +59,7 @@ def installation(monkeypatch, request):
 def test_unwritable_storage_is_refused_and_backups_continue(installation):
     before = sql("show archive_command"), installation.config.read_text()
     assert attempt(BACKUP, "setup", "/nobody-may-write-here", "repo1-type=posix").returncode != 0
+    assert "not supported" in attempt(BACKUP, "setup", installation.repository, "archive-push-queue-max=1GB").stderr
     assert (sql("show archive_command"), installation.config.read_text()) == before
     run(BACKUP)
 
@@ -90,7 +91,9 @@ def assert_verification_finds_inconsistent_rows():
     assert "is confirmed without a pass" in verified.stderr
     assert "tickets lack their signing key" in verified.stderr
     assert "UNSIGNED lacks its signed version" in verified.stderr
-    states = sql("select what, problem = '', succeeded_at is not null from accounts.backups order by what")
+    states = sql(
+        "select what, problem = '', succeeded_at is not null from accounts.backups where what <> 'archive' order by what"
+    )
     assert states.split() == ["backup|t|t", "proof|f|t"]
 
 

@@ -318,6 +318,20 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
     assert reported == [(name, kind["advice"])], f"{name}: the API reports {reported}"
 
 
+def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers):
+    reason = "WAL archiving is switched off or misconfigured."  # as on the tests' server
+    assert "ok      backup" not in world.ctl("doctor", check=False).stdout
+    world.sql("insert into accounts.backups values ('backup', now(), now(), ''), ('archive', now(), null, '')")
+    try:
+        assert [fault["kind"] for fault in world.gateway("GET", "/v1/trouble")["trouble"]] == ["backup"]
+        assert translate_to_russian(reason) in readers[2].page("/admin/trouble")
+        for command in ("status", "doctor"):
+            done = world.ctl(command, check=False)
+            assert done.returncode == 3 and reason in done.stdout and "ok      backup" not in done.stdout
+    finally:
+        world.sql("delete from accounts.backups")
+
+
 def fault_metrics(world):
     metrics = call(f"http://127.0.0.1:{world.admin_ports['monitor']}", "GET", "/metrics")[1]
     return {

@@ -61,7 +61,8 @@ struct diagnostics
     std::vector<finding> found;
     std::vector<std::string> probes;                       // the last result for each course
     std::map<std::string, std::vector<std::string>> notes; // by part; they are no problems
-    bool is_database_up = false, is_broker_up = false, has_all_tables = false;
+    std::set<std::string> skipped;                         // parts about which nothing is known
+    bool is_database_up = false, is_broker_up = false, has_all_tables = false, has_read_faults = false;
 
     void add_finding(std::string what, const std::string& fix, const std::string& page)
     {
@@ -304,10 +305,18 @@ void check_daemons(diagnostics& x)
 
 void check_backups(diagnostics& x, db::session& owner)
 {
-    if (has_backups(owner) || x.is_local_trial())
-        return;
-    if (is_login_shared(x.all, database_logins)) // pgBackRest needs the server's files
-        x.notes["backup"] = {"not checked: enable the backups of your database provider"};
+    const auto skip = [&](const std::string& why) {
+        x.skipped.insert(x.parts.back());
+        x.notes["backup"] = {"not checked: " + why};
+    };
+    if (has_backups(owner)) {
+        if (!x.has_read_faults) // check_operations() reports failed backups and a failing archive
+            skip("the current problems could not be read");
+    }
+    else if (x.is_local_trial())
+        skip("a local trial needs no backups");
+    else if (is_login_shared(x.all, database_logins)) // pgBackRest needs the server's files
+        skip("enable the backups of your database provider");
     else
         x.add_finding("no backup exists", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupnever");
 }
@@ -320,6 +329,7 @@ void check_operations(diagnostics& x, db::session& owner)
                 fmt::format("SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
                 "append the previous key (SECRET_KEY=current,old) and restart", "settingsmissing");
     const auto state = read_system_state(owner);
+    x.has_read_faults = true;
     if (!state.writes_paused.empty())
         x.add_finding("Boomstream updates are paused " + state.writes_paused,
             "coursegate-ctl boomstream resume --reason …", "writespaused");
@@ -426,7 +436,7 @@ void print_findings(const diagnostics& x)
                 fmt::print("NOT OK  {}: {}. Fix: {} ({}#{})\n", part, f.what, f.fix, runbook_path(), f.page);
             }
         if (is_well)
-            fmt::print("ok      {}\n", part);
+            fmt::print("{:<8}{}\n", x.skipped.contains(part) ? "skipped" : "ok", part);
         if (x.notes.contains(part))
             for (const auto& line : x.notes.at(part))
                 fmt::print("        {}\n", line);

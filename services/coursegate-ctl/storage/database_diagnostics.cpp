@@ -21,7 +21,8 @@ constexpr db::statement read_locks{"ctl.read_locks", R"(
       and not exists (select from pg_locks o where o.pid = h.pid and not o.granted)
     group by h.pid, h.application_name)"};
 
-constexpr db::statement find_backups{"ctl.find_backups", "select from accounts.backups"};
+constexpr db::statement find_backups{
+    "ctl.find_backups", "select from accounts.backups where what = 'backup'"};
 
 // A temporary table that allocates a few pages on the data disk.
 constexpr auto test_disk_write =

@@ -187,7 +187,9 @@ create view v_faults as
     where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
     union all
     select case what when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
-    from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours';
+    from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours'
+    union all
+    select 'backup', null, null, since, null, null, null, jsonb_build_array(reason) from accounts.wal_archive_fault();
 
 -- A video that the author has taken out of the lesson again leaves no row.
 create view v_uploads as

@@ -6,7 +6,11 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_backups{"accounts.read_backups", R"(
-    select what, coalesce(extract(epoch from now() - succeeded_at), 1e9) as age, problem <> '' as has_failed from accounts.backups)"};
+    select what, coalesce(extract(epoch from now() - succeeded_at), 1e9) as age, problem <> '' as has_failed
+    from accounts.backups where what <> 'archive'
+    union all
+    select what, coalesce(extract(epoch from now() - f.since), 0), f.reason is not null
+    from accounts.backups left join accounts.wal_archive_fault() f on true where what = 'archive')"};
 
 } // namespace
 

@@ -10,8 +10,9 @@ namespace coursegate::web_gateway {
 
 struct backup_state
 {
-    std::string what;       // "backup", "proof"
-    double age_seconds = 0; // of the last success; 1e9: there was none
+    std::string what; // "backup", "proof", "archive"
+    double age_seconds =
+        0; // of the last success; 1e9: there was none. Of the archive: how long it has been stuck
     bool has_failed = false;
 };
 // Empty if no backups were set up.
