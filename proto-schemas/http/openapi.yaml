@@ -1862,6 +1862,26 @@ paths:
               properties:
                 table: {type: string, description: "Cells separated by commas, semicolons or tabs."}
                 file_name: {type: string, maxLength: 200, description: A name that identifies the import.}
+                legacy:
+                  type: object
+                  description: What `coursegate-ctl move-in` adds to the table. It requires the admin token.
+                  additionalProperties: false
+                  required: [rows]
+                  properties:
+                    course_id: {type: integer, format: int64, minimum: 1, description: "The course in which each row's access expiry is set or removed, unless staff have decided it."}
+                    rows:
+                      type: array
+                      maxItems: 10000
+                      items:
+                        type: object
+                        additionalProperties: false
+                        required: [line]
+                        properties:
+                          line: {type: integer, minimum: 1, description: The line of the table.}
+                          last_day: {type: string, description: "The last day of access as YYYY-MM-DD, in the time zone of the import's owner."}
+                          has_ended: {type: boolean, description: Access ends now at the latest.}
+                          telegram_id: {type: integer, format: int64, minimum: 1, description: "Linked as verified to a new account, if the admin token also starts the import."}
+                          google_sub: {type: string, maxLength: 255, description: Linked like `telegram_id`.}
             example: {file_name: group 7.csv, table: "email,first_name\nboris@example.org,Boris\n"}
       responses:
         '201':
@@ -1935,6 +1955,8 @@ paths:
                         last_name: {type: string}
                         outcome: {$ref: '#/components/schemas/ImportOutcome'}
                         fills: {type: array, items: {type: string}, description: The missing fields that the row adds to an existing account.}
+                        access: {type: string, enum: [gains, keeps, loses, stays_ended, overridden], description: "With `legacy.course_id`: the expected effect on access. `overridden`: staff have decided otherwise."}
+                        identities: {type: array, items: {type: string, enum: [telegram, google]}, description: The IDs of `legacy` that are to be linked.}
                         at_stepik:
                           type: string
                           nullable: true

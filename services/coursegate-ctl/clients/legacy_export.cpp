@@ -1,5 +1,7 @@
 #include "clients/legacy_export.hpp"
 
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/text.hpp"
 #include "coursegate/input/phone.hpp"
 
 #include <fmt/format.h>
@@ -20,8 +22,8 @@ using legacy_rows = std::vector<nlohmann::json>;
 
 // The fields that are imported, by table.
 const std::map<std::string, std::set<std::string>> imported_fields{
-    {"users",
-        {"id", "email", "first_name", "last_name", "stepik_user_id", "boom_password", "telegram_id", "role"}},
+    {"users", {"id", "email", "first_name", "last_name", "stepik_user_id", "boom_password", "telegram_id",
+                  "google_sub", "role", "video_access"}},
     {"passwords", {"user_id", "password", "end_date", "active"}},
     {"stepik_lessons", {"id", "boom_media"}},
     {"telegram_users", {"id", "phone"}},
@@ -48,6 +50,46 @@ std::string parse_access_code(std::string text)
     return is_digits_of_length(text, 9) ? text : std::string();
 }
 
+bool is_false_text(const std::string& text)
+{
+    const auto word = base::to_lower(text);
+    return word == "false" || word == "f" || word == "0";
+}
+
+// A guess would give access or take it away, so an unknown form stops the import.
+legacy_password read_password(const nlohmann::json& row)
+{
+    const auto unreadable = [&](const char* field) {
+        return std::runtime_error(fmt::format("passwords of user {}: {} cannot be read: {}",
+            field_text(row, "user_id"), field, field_text(row, field)));
+    };
+    const auto active = base::to_lower(field_text(row, "active"));
+    legacy_password out{field_text(row, "end_date").substr(0, 10), !is_false_text(active)};
+    if (!out.last_day.empty() && !base::parse_iso8601(out.last_day + "T00:00:00Z").has_value())
+        throw unreadable("end_date");
+    if (out.is_active && !active.empty() && active != "true" && active != "t" && active != "1")
+        throw unreadable("active");
+    return out;
+}
+
+// The values of an ID field that name exactly one user.
+std::set<std::string> unambiguous_ids(
+    const legacy_rows& users, const char* field, std::size_t max_digits, legacy_export& out)
+{
+    std::map<std::string, int> counts;
+    for (const auto& row : users)
+        if (const auto id = field_text(row, field); id.find_first_not_of('0') != id.npos)
+            ++counts[id];
+    std::set<std::string> ids;
+    for (const auto& [id, count] : counts)
+        if (count == 1 && id.size() <= max_digits && is_digits_of_length(id, id.size()))
+            ids.insert(id);
+        else
+            out.skipped.push_back(
+                fmt::format("users: {} {} is invalid, or several users have it", field, id));
+    return ids;
+}
+
 // By user: the code that stays valid longest.
 std::map<std::string, std::string> valid_codes_by_user(
     const legacy_rows& passwords, const std::string& today, legacy_export& out)
@@ -55,13 +97,12 @@ std::map<std::string, std::string> valid_codes_by_user(
     std::map<std::string, std::pair<std::string, std::string>> latest; // end date and code
     for (const auto& row : passwords) {
         const auto user = field_text(row, "user_id");
-        const auto ends = field_text(row, "end_date").substr(0, 10);
-        const auto active = field_text(row, "active");
+        const auto [ends, is_active] = read_password(row);
         const auto code = parse_access_code(field_text(row, "password"));
-        const char* problem = active == "false" || active == "0" ? "is not active"
-                              : !ends.empty() && ends < today    ? "has expired"
-                              : code.empty()                     ? "is not 9 digits"
-                                                                 : nullptr;
+        const char* problem = !is_active                      ? "is not active"
+                              : !ends.empty() && ends < today ? "has expired"
+                              : code.empty()                  ? "is not 9 digits"
+                                                              : nullptr;
         if (problem != nullptr)
             out.skipped.push_back(fmt::format("passwords of user {}: {}", user, problem));
         else
@@ -91,6 +132,11 @@ std::string normalize_phone(const std::string& written, const std::string& row, 
 void read_people(std::map<std::string, legacy_rows>& tables, const std::string& today, legacy_export& out)
 {
     const auto codes = valid_codes_by_user(tables["passwords"], today, out);
+    std::map<std::string, std::vector<legacy_password>> passwords; // by user
+    for (const auto& row : tables["passwords"])
+        passwords[field_text(row, "user_id")].push_back(read_password(row));
+    const auto telegram_ids = unambiguous_ids(tables["users"], "telegram_id", 18, out);
+    const auto google_subs = unambiguous_ids(tables["users"], "google_sub", 255, out);
     std::map<std::string, const nlohmann::json*> at_telegram;
     for (const auto& row : tables["telegram_users"])
         at_telegram[field_text(row, "id")] = &row;
@@ -107,6 +153,7 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         p.code = parse_access_code(field_text(row, "boom_password"));
         if (const auto other = codes.find(id); p.code.empty() && other != codes.end())
             p.code = other->second;
+        p.access = legacy_access_of(passwords[id], is_false_text(field_text(row, "video_access")), today);
         const auto there = at_telegram.find(field_text(row, "telegram_id"));
         if (there != at_telegram.end()) {
             p.phone = normalize_phone(field_text(*there->second, "phone"), p.row, out);
@@ -114,8 +161,15 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         }
         if (const auto role = field_text(row, "role"); !role.empty() && role != "0")
             out.skipped.push_back(fmt::format("{}: the role of {} must be assigned again", p.row, p.email));
+        else {
+            if (const auto telegram = field_text(row, "telegram_id"); telegram_ids.contains(telegram))
+                p.telegram_id = telegram;
+            if (const auto google = field_text(row, "google_sub"); google_subs.contains(google))
+                p.google_sub = google;
+        }
         if (p.email.empty())
-            out.skipped.push_back(p.row + ": has no email");
+            out.skipped.push_back(p.row + ": has no email" +
+                                  (p.access.is_limited() ? ", so the end of access is NOT imported" : ""));
         else
             out.people.push_back(std::move(p));
     }

@@ -9,6 +9,8 @@
 // Temporary until 2027-12-31: it goes with commands/legacy_import.cpp.
 #pragma once
 
+#include "domain/legacy_access.hpp"
+
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -20,6 +22,9 @@ struct legacy_user
     std::string row; // "users 17"
     std::string email, first_name, last_name, stepik_user_id, phone;
     std::string code; // 9 digits: opens videos at Boomstream, and was the legacy site's password
+    legacy_access access;
+    std::string telegram_id,
+        google_sub; // empty for a user with a role, and if invalid or shared with another user
 };
 
 struct legacy_video
@@ -37,7 +42,7 @@ struct legacy_export
 };
 
 // `menu`: the text of menu_tree.py, or nothing. `today` ("2026-01-02"): codes that expired earlier are skipped. Throws
-// std::runtime_error when `dump` is not a legacy dump.
+// std::runtime_error when `dump` is not a legacy dump, or when a limit of access in it cannot be read.
 legacy_export parse_legacy_export(const std::string& dump, const std::string& menu, const std::string& today);
 
 } // namespace coursegate::ctl

@@ -107,7 +107,7 @@ std::vector<command> installation_commands()
             "take an incremental backup with pgBackRest; prove verifies it with a test restore", run_backup},
         {"restore", "restore [--to TIME] [--yes]",
             "restore the database to a point in time (14:05); first shows what would be lost", run_restore},
-        {"move-in", "move-in DUMP --as EMAIL [--menu FILE] [--course ID] [--yes]",
+        {"move-in", "move-in DUMP --as EMAIL [--menu FILE] [--course ID] [--verified-ids] [--yes]",
             "import users and videos from the legacy Python system; dry run without --yes",
             run_legacy_import},
         {"rotate-keys", "rotate-keys [--dry-run] [--json]",

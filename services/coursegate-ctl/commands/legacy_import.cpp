@@ -1,7 +1,7 @@
 // move-in: imports users and videos of the legacy system, through the same API that authors use.
 //
-// It is idempotent: a user whose email exists only gets missing fields; a lesson that has a video keeps it. After an
-// interruption, run it again.
+// It is idempotent: a user whose email exists only gets missing fields and the end of access; a lesson that has
+// a video keeps it. After an interruption, run it again.
 //
 // Temporary until 2027-12-31: by then the school of the legacy system has migrated. clients/legacy_export.* goes with
 // it.
@@ -19,13 +19,16 @@
 #include <algorithm>
 #include <fstream>
 #include <iterator>
+#include <map>
+#include <optional>
 #include <set>
+#include <span>
 #include <thread>
 
 namespace coursegate::ctl {
 namespace {
 
-constexpr std::size_t import_batch_size = 5000; // an import takes up to 10,000 rows and 1 MB
+constexpr std::size_t import_batch_size = 2500; // an import takes up to 10,000 rows and 1 MB
 
 std::string read_text_file(const std::string& path)
 {
@@ -46,43 +49,113 @@ std::string quote_csv_cell(const std::string& text)
     return out + '"';
 }
 
-// Returns whether any user is to be created or updated.
-bool print_import_preview(
-    json_api& gateway, const std::string& path, const nlohmann::json& import, const legacy_user* first)
+struct user_import_options
 {
-    for (std::string cursor; import["refused"] != 0;) {
-        const auto page = gateway.get(path + "/rows?outcome=refused&limit=500" + cursor);
-        for (const auto& r : page["rows"]) // the first line has the names of the columns
-            fmt::print("  {} ({}): {}\n", first[r["line"].get<int>() - 2].row, r["email"].get<std::string>(),
-                r["message"].get<std::string>());
-        if (page["next_cursor"].is_null())
-            break;
-        cursor = "&cursor=" + page["next_cursor"].get<std::string>();
+    std::optional<std::int64_t> course_id;
+    bool trusts_ids = false;
+    bool should_apply = false;
+};
+
+constexpr std::size_t first_user_line = 2; // the first line has the names of the columns
+
+nlohmann::json import_request(std::span<const legacy_user> people, const user_import_options& options)
+{
+    std::string table = "email,first_name,last_name,stepik_user_id,phone,boom_code\n";
+    auto rows = nlohmann::json::array();
+    for (const auto& p : people) {
+        table += fmt::format("{},{},{},{},{},{}\n", quote_csv_cell(p.email), quote_csv_cell(p.first_name),
+            quote_csv_cell(p.last_name), quote_csv_cell(p.stepik_user_id), quote_csv_cell(p.phone),
+            quote_csv_cell(p.code));
+        nlohmann::json row{
+            {"line", first_user_line + rows.size()}, {"has_ended", !p.access.why_ended.empty()}};
+        if (!p.access.last_day.empty())
+            row["last_day"] = p.access.last_day;
+        if (options.trusts_ids && !p.telegram_id.empty())
+            row["telegram_id"] = std::stoll(p.telegram_id);
+        if (options.trusts_ids && !p.google_sub.empty())
+            row["google_sub"] = p.google_sub;
+        rows.push_back(std::move(row));
     }
-    fmt::print("users: {} new, {} to update, {} unchanged, {} rejected\n", import["new"].get<int>(),
-        import["fills"].get<int>(), import["known"].get<int>(), import["refused"].get<int>());
-    return import["new"] != 0 || import["fills"] != 0;
+    nlohmann::json out{{"table", table}, {"file_name", "legacy system"}, {"legacy", {{"rows", rows}}}};
+    if (options.course_id)
+        out["legacy"]["course_id"] = *options.course_id;
+    return out;
 }
 
-void import_users(json_api& gateway, const std::vector<legacy_user>& people, bool should_apply)
+// What the operator should know about a row of the preview; empty for an ordinary one.
+std::string row_remark(const nlohmann::json& row, const legacy_user& p)
 {
-    for (std::size_t from = 0; from < people.size(); from += import_batch_size) {
-        std::string table = "email,first_name,last_name,stepik_user_id,phone,boom_code\n";
-        for (auto i = from; i < std::min(people.size(), from + import_batch_size); ++i) {
-            const auto& p = people[i];
-            table += fmt::format("{},{},{},{},{},{}\n", quote_csv_cell(p.email), quote_csv_cell(p.first_name),
-                quote_csv_cell(p.last_name), quote_csv_cell(p.stepik_user_id), quote_csv_cell(p.phone),
-                quote_csv_cell(p.code));
+    if (row["outcome"] == "refused")
+        return row["message"].get<std::string>() +
+               (p.access.is_limited() ? " The end of access is NOT imported." : "");
+    const auto effect = row.value("access", "");
+    if (effect == "overridden")
+        return "keeps what staff have decided here, which differs from the dump";
+    if (!p.access.why_ended.empty())
+        return (effect == "loses" ? "loses access: " : "stays without access: ") + p.access.why_ended;
+    if (!p.access.last_day.empty())
+        return "has access until " + p.access.last_day;
+    if (effect == "gains" && p.code.empty())
+        return "gains access, but had no code in the legacy system";
+    const auto& fills = row["fills"];
+    return std::find(fills.begin(), fills.end(), "access_until") == fills.end()
+               ? ""
+               : "no longer has an end of access";
+}
+
+// Prints the remarks, and adds each row's outcome, effect on access and identities to `counts`.
+void report_rows(json_api& gateway, const std::string& path, std::span<const legacy_user> people,
+    std::map<std::string, int>& counts)
+{
+    for (std::string cursor;;) {
+        const auto page = gateway.get(path + "/rows?limit=500" + cursor);
+        for (const auto& r : page["rows"]) {
+            const auto& p = people[r["line"].get<std::size_t>() - first_user_line];
+            if (const auto remark = row_remark(r, p); !remark.empty())
+                fmt::print("  {} ({}): {}\n", p.row, r["email"].get<std::string>(), remark);
+            ++counts[r["outcome"].get<std::string>()];
+            ++counts[r.value("access", "")];
+            for (const auto& provider : r.value("identities", std::vector<std::string>()))
+                ++counts[provider];
         }
-        auto import = gateway.post("/v1/imports", {{"table", table}, {"file_name", "legacy system"}});
-        const auto path = "/v1/imports/" + import["import_id"].get<std::string>();
-        if (!print_import_preview(gateway, path, import, &people[from]) || !should_apply)
-            continue;
-        gateway.post(path + "/start", nlohmann::json::object());
-        for (; import["state"] != "done"; import = gateway.get(path))
-            std::this_thread::sleep_for(std::chrono::milliseconds(500));
-        fmt::print("  {} created, {} updated\n", import["created"].get<int>(), import["filled"].get<int>());
+        if (page["next_cursor"].is_null())
+            return;
+        cursor = "&cursor=" + page["next_cursor"].get<std::string>();
     }
+}
+
+void import_users(json_api& gateway, std::span<const legacy_user> people, const user_import_options& options)
+{
+    std::map<std::string, int> counts;
+    int created = 0, updated = 0;
+    fmt::print("users to check:\n");
+    for (std::size_t from = 0; from < people.size(); from += import_batch_size) {
+        const auto batch = people.subspan(from, std::min(import_batch_size, people.size() - from));
+        const auto preview = gateway.post("/v1/imports", import_request(batch, options));
+        const auto path = "/v1/imports/" + preview["import_id"].get<std::string>();
+        report_rows(gateway, path, batch, counts);
+        if (!options.should_apply || (preview["new"] == 0 && preview["fills"] == 0))
+            continue;
+        auto result = gateway.post(path + "/start", nlohmann::json::object());
+        for (; result["state"] != "done"; result = gateway.get(path))
+            std::this_thread::sleep_for(std::chrono::milliseconds(500));
+        if (result["refused"] != preview["refused"])
+            throw std::runtime_error("some accounts changed during the import: run the command again");
+        created += result["created"].get<int>();
+        updated += result["filled"].get<int>();
+    }
+    fmt::print("users: {} new, {} to update, {} unchanged, {} rejected\n", counts["new"], counts["fills"],
+        counts["known"], counts["refused"]);
+    if (options.should_apply)
+        fmt::print("  {} created, {} updated\n", created, updated);
+    if (options.course_id)
+        fmt::print("access: {} gain, {} lose, {} keep, {} stay without, {} as staff have decided\n",
+            counts["gains"], counts["loses"], counts["keeps"], counts["stays_ended"], counts["overridden"]);
+    if (options.trusts_ids)
+        fmt::print(
+            "verified IDs of new accounts: {} Telegram, {} Google\n", counts["telegram"], counts["google"]);
+    else
+        fmt::print("Telegram and Google IDs are not imported without --verified-ids\n");
 }
 
 void import_videos(
@@ -134,7 +207,7 @@ std::string find_author(json_api gateway, const std::string& email)
 
 int run_legacy_import(runtime::environment& env, const std::vector<std::string>& argv)
 {
-    const arguments args{argv, {"--as", "--course", "--menu"}, {"--yes", "--dry-run"}};
+    const arguments args{argv, {"--as", "--course", "--menu"}, {"--yes", "--dry-run", "--verified-ids"}};
     const bool should_apply = args.has("--yes") && !args.has("--dry-run");
     if (args.positional().size() != 1 || !args.has("--as"))
         throw usage_error(
@@ -147,14 +220,21 @@ int run_legacy_import(runtime::environment& env, const std::vector<std::string>&
         base::to_iso8601(base::now()).substr(0, 10));
     if (!old.videos.empty() && !args.has("--course"))
         throw usage_error("the dump contains videos: specify their Stepik course ID with --course");
+    if (!args.has("--course") &&
+        std::ranges::any_of(old.people, [](const auto& p) { return p.access.is_limited(); }))
+        throw usage_error(
+            "the dump limits the access of some users: specify their Stepik course ID with --course");
 
     json_api gateway{url, token, find_author(json_api{url, token}, args.value("--as"))};
-    if (args.has("--course")) // before anybody is created
-        gateway.get("/v1/courses/" + base::percent_encode(args.value("--course")));
+    user_import_options options{std::nullopt, args.has("--verified-ids"), should_apply};
+    if (args.has("--course"))
+        options.course_id =
+            gateway.get("/v1/courses/" + base::percent_encode(args.value("--course")))["course_id"]
+                .get<std::int64_t>();
     fmt::print("skipped:\n");
     for (const auto& one : old.skipped)
         fmt::print("  {}\n", one);
-    import_users(gateway, old.people, should_apply);
+    import_users(gateway, old.people, options); // first, so that no new video is granted past an expiry
     if (!old.videos.empty())
         import_videos(gateway, args.value("--course"), old.videos, should_apply);
     if (!should_apply)

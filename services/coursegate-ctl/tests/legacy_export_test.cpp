@@ -35,7 +35,7 @@ TEST_CASE("users, codes, phones and videos are read from a legacy export, and th
                              "stepik_lessons: the fields module_id, position, title",
                              "stepik_modules: all 1, synced from Stepik instead",
                              "telegram_users: the fields first_name, username",
-                             "users: the fields created_at, google_sub, stepik_lesson_id, video_access",
+                             "users: the fields created_at, stepik_lesson_id",
                              "passwords of user 4: has expired", "passwords of user 4: is not active",
                              "users 3: the role of clara@example.org must be assigned again",
                              "users 5: has no email", "telegram_users 73: no matching row in users",
@@ -71,4 +71,31 @@ TEST_CASE("an invalid phone number or Stepik ID does not prevent importing the u
     CHECK(old.people[0].phone.empty());
     CHECK(old.people[1].phone == "+380501234567");
     CHECK(old.skipped == std::vector<std::string>{"users 1: 12345 is not a valid phone number"});
+}
+
+TEST_CASE("the active password that lasts longest ends a legacy student's access")
+{
+    const auto describe = [](const std::vector<legacy_password>& passwords, bool is_denied = false) {
+        const auto access = legacy_access_of(passwords, is_denied, "2026-01-02");
+        return access.last_day + "|" + access.why_ended;
+    };
+    CHECK(describe({}) == "|");
+    CHECK(describe({{"2100-12-12"}, {"2025-06-01"}}) == "|");
+    CHECK(describe({{"2025-06-01"}, {""}}) == "|");
+    CHECK(describe({{"2026-01-02"}, {"2025-06-01"}, {"2030-01-01", false}}) == "2026-01-02|");
+    CHECK(describe({{"2026-01-01"}, {"", false}}) == "2026-01-01|expired on 2026-01-01");
+    CHECK(describe({{"1970-01-01"}}) == "|expired on 1970-01-01");
+    CHECK(describe({{"2030-01-01", false}}) == "|no password is active");
+    CHECK(describe({{""}}, true) == "|video_access is 0");
+}
+
+TEST_CASE("a limit of access that cannot be read stops the legacy import")
+{
+    CHECK_THROWS_WITH(
+        parse_legacy_export(
+            R"({"users": [], "passwords": [{"user_id": 1, "end_date": "30.06.2025"}]})", "", ""),
+        "passwords of user 1: end_date cannot be read: 30.06.2025");
+    CHECK_THROWS_WITH(
+        parse_legacy_export(R"({"users": [], "passwords": [{"user_id": 1, "active": "no"}]})", "", ""),
+        "passwords of user 1: active cannot be read: no");
 }

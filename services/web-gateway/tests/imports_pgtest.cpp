@@ -540,3 +540,22 @@ TEST_CASE("an import is private to its author, and support cannot import")
     CHECK(o.g.count_rows("accounts.import_rows") == 0);
     CHECK(o.author.get(path).status == 404);
 }
+
+TEST_CASE("only the operator declares imported IDs verified")
+{
+    imports_fixture o;
+    const std::string body = R"({"table": "email,telegram_id\nnew@example.org,71\n",
+        "legacy": {"course_id": 5, "rows": [{"line": 2, "has_ended": true, "telegram_id": 71, "google_sub": "9"}]}})";
+    const auto key = o.create_api_key(o.clara, {"read", "people"});
+    CHECK(o.call_with_key(key, "POST", "/v1/imports", body).error_summary() == "403 forbidden legacy");
+
+    // The author starts what the operator has only previewed.
+    const auto preview = o.g.call("POST", "/v1/imports", body, {{"X-Actor", o.clara}});
+    REQUIRE(preview.status == 201);
+    o.start_import("/admin/students/imports/" + preview.at("/import_id"));
+    o.process_all();
+    CHECK(o.g.count_rows("accounts.users where telegram_id is not null or google_sub is not null") == 0);
+    // One transaction has written the account and its expiry.
+    CHECK(o.g.count_rows(
+              "accounts.student_ends e join accounts.users u on u.id = e.user_id and u.xmin = e.xmin") == 1);
+}

@@ -7,12 +7,14 @@
 #include "handlers/sign_in/password_hashing.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/audit_log.hpp"
+#include "storage/catalog/courses.hpp"
 #include "storage/people/imports.hpp"
 #include "storage/people/invitation_emails.hpp"
 
 #include "coursegate/input/access_code.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/csv_writer.hpp"
+#include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -157,6 +159,47 @@ student_table parse_import_table(const user_profile& at_home, const std::string&
     catch (const input::table_error& f) {
         throw invalid("table", f.message());
     }
+}
+
+legacy_row read_legacy_row(body_reader& row, const reader& owner)
+{
+    legacy_row out;
+    if (const auto last_day = row.optional_text("last_day")) {
+        const auto day = site::parse_day_range(*last_day, owner);
+        if (!day || *last_day < "2000" || *last_day >= "2100")
+            throw invalid(row.field_path("last_day"), "Expected a date from 2000-01-01 to 2099-12-31.");
+        out.access_until = texts::within_last_day(day->to);
+    }
+    if (row.optional_flag("has_ended").value_or(false)) {
+        const base::time_point past =
+            base::now() - std::chrono::minutes(1); // also by the clocks of other daemons
+        out.access_until = std::min(out.access_until.value_or(past), past);
+    }
+    if (const auto id = row.optional_integer("telegram_id"))
+        out.telegram_id = validate_id(*id, row.field_path("telegram_id"));
+    if (const auto sub = row.optional_text("google_sub"))
+        out.google_sub = validate_key(*sub, row.field_path("google_sub"), 255);
+    row.reject_unread_fields();
+    return out;
+}
+
+// Adds the member "legacy" of a request to an import that has its table.
+void read_legacy_details(body_reader& legacy, const user_profile& at_home, new_import& params)
+{
+    reader owner;
+    owner.time_zone = at_home.time_zone;
+    params.course_id = legacy.optional_integer("course_id");
+    for (const auto& r : params.table.rows)
+        params.legacy_rows[r.line] = {};
+    for (auto& row : legacy.objects("rows", max_student_rows)) {
+        const auto line =
+            validate_range(row.integer("line"), row.field_path("line"), 1, max_student_rows + 1);
+        const auto details = read_legacy_row(row, owner);
+        if (details.access_until && !params.course_id)
+            throw invalid(legacy.field_path("course_id"), "An end of access requires a course.");
+        params.legacy_rows[static_cast<int>(line)] = details;
+    }
+    legacy.reject_unread_fields();
 }
 
 reader english_reader()
@@ -383,6 +426,10 @@ async::task<http::response> create_import_route(gateway& g, api_call& c)
     auto body = co_await g.user_limits.parse_body(c.request, parse);
     const auto text = body.text("table");
     params.file_name = validate_line(body.optional_text("file_name").value_or(""), "file_name", 200);
+    auto legacy = body.optional_object("legacy");
+    if (legacy && c.by.who != site::admin_token)
+        throw request_error(
+            error_kind::forbidden, slug::forbidden, "This field requires the admin token.", "legacy");
     body.reject_unread_fields();
     auto load = [&](db::transaction& tx) { return load_profile(tx, params.user_id); };
     const auto at_home = co_await g.db.transact(load);
@@ -390,9 +437,13 @@ async::task<http::response> create_import_route(gateway& g, api_call& c)
         throw invalid("X-Actor", "No user has this ID.");
     auto read = [&] { return parse_import_table(*at_home, text); };
     params.table = co_await g.user_limits.parse_body(c.request, read);
+    if (legacy)
+        read_legacy_details(*legacy, *at_home, params);
     const auto alone = co_await g.user_limits.acquire_heavy_slot(caller_limit_key(c));
     auto work = [&](db::transaction& tx) {
         params.import_id = base::new_uuid();
+        if (params.course_id)
+            require_course(tx, *params.course_id, "legacy.course_id");
         save_import_preview(tx, g.keys, c.by, params);
         return json_response(201, import_json(require_own_import(tx, params.user_id, params.import_id)));
     };
@@ -454,6 +505,10 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
         out["outcome"] = r.outcome;
         out["fills"] = r.fills;
         out["at_stepik"] = r.at_stepik.empty() ? nlohmann::json() : nlohmann::json(r.at_stepik);
+        if (!r.access.empty())
+            out["access"] = r.access;
+        if (!r.identities.empty())
+            out["identities"] = r.identities;
         if (r.error) {
             out["error"] = r.error->reason;
             out["field"] = r.error->column;

@@ -21,6 +21,8 @@ create table imports (
     address text not null default '',
     encoding text not null default '',
     separator text not null default '', -- , ; or a tab; empty: one column
+    course_id bigint, -- of the rows' access_until; null: the import changes no access expiry
+    is_started_by_operator boolean not null default false, -- only then are the rows' Telegram and Google IDs linked
     constraint imports_state_known check (state in ('looked_at', 'running', 'done'))
 );
 create index imports_running on imports (started_at) where state = 'running';
@@ -42,6 +44,11 @@ create table import_rows (
     phone text,
     fault_said jsonb, -- ["catalogue key", [["placeholder", "value"], …]]
     fills text[] not null default '{}', -- fields that the account lacks and the table has
+    -- Only `coursegate-ctl move-in` gives the next four.
+    access_until timestamptz,
+    access text not null default '', -- the expected effect; see domain/people/imported_access.hpp
+    telegram_id bigint,
+    google_sub text,
     primary key (import_id, line),
     constraint import_rows_outcome_known
         check (outcome in ('new', 'created', 'known', 'fills', 'filled', 'refused'))

@@ -243,6 +243,17 @@ link_result link_identity(db::transaction& tx, const actor& by, const base::uuid
     return link_result::linked;
 }
 
+void link_imported_identity(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who)
+{
+    if (find_identity_owner(tx, who))
+        return;
+    clear_unverified_identity(tx, by, who, user_id);
+    store_identity(tx, user_id, who.provider, who.subject, who.display_name);
+    write_audit(tx, by, "identity.link", audit_user_name(user_id), nullptr,
+        identity_audit_json(who.provider, who.subject));
+}
+
 unlink_result unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
     identity_provider provider, const enabled_sign_in_methods& on, const base::uuid& keeps)
 {

@@ -39,6 +39,11 @@ enum class link_result
 link_result link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const identity& who, ownership_proof shown = {}, bool replaces = false);
 
+// For an account that this transaction has created, and an ID that the operator declares verified. Unlike a proof, it
+// revokes nothing and notifies nobody. Does nothing if another user has verified the ID.
+void link_imported_identity(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who);
+
 // Removes an unverified Stepik ID from the account where it was entered, unless that account is `keeps`.
 void clear_unverified_stepik_id(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,
     const std::optional<base::uuid>& keeps = {});

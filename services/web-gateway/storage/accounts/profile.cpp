@@ -156,6 +156,7 @@ constexpr db::statement select_named_in{"accounts.named_in", R"(
 // may have written of somebody else: it empties only that author's rows.
 constexpr db::statement anonymize_import_rows{"accounts.empty_import_rows_of", R"(
     update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_box = null,
+      telegram_id = null, google_sub = null,
       outcome = case when r.outcome in ('new', 'fills') then 'known' else r.outcome end
     from accounts.users u, accounts.imports i where u.id = $1 and i.import_id = r.import_id
       and (lower(r.email) = lower(u.email) or r.phone = u.phone or r.stepik_user_id = u.stepik_user_id)

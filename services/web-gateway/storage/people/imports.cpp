@@ -1,14 +1,17 @@
 #include "storage/people/imports.hpp"
 
 #include "domain/errors.hpp"
+#include "storage/accounts/identities.hpp"
 #include "storage/accounts/unverified_stepik_ids.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/people/incomplete_accounts.hpp"
+#include "storage/people/student_expiry.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/validation.hpp"
+#include "coursegate/site/visitor.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -23,16 +26,16 @@ BOOST_DESCRIBE_STRUCT(import_view, (),
     (import_id, file_name, unused, encoding, separator, state, created_at, total, waiting, created, known,
         fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
-BOOST_DESCRIBE_STRUCT(
-    import_row, (), (line, email, first_name, last_name, outcome, fills, at_stepik, user_id))
+BOOST_DESCRIBE_STRUCT(import_row, (),
+    (line, email, first_name, last_name, outcome, fills, at_stepik, user_id, access, identities))
 
 namespace {
 
 using texts::say;
 
 constexpr db::statement insert_import{"accounts.insert_import",
-    "insert into accounts.imports (import_id, user_id, file_name, unused, encoding, separator)"
-    " values ($1, $2, $3, $4, $5, $6)"};
+    "insert into accounts.imports (import_id, user_id, file_name, unused, encoding, separator, course_id)"
+    " values ($1, $2, $3, $4, $5, $6, $7)"};
 
 // Arrays of equal length, one row per index; 0 and empty stand for NULL.
 constexpr db::statement insert_rows{"accounts.insert_rows", R"(
@@ -45,6 +48,20 @@ constexpr db::statement insert_rows{"accounts.insert_rows", R"(
     from unnest($2::bigint[], $3::text[], $4::text[], $5::text[], $6::bigint[], $7::bytea[], $8::text[],
         $9::text[], $10::text[], $11::text[], $12::text[], $13::text[], $14::text[]) as t (line, email, first_name, last_name,
         stepik_user_id, code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills))"};
+
+// As insert_rows. An ID is kept only for a new account, and only if nobody has verified it here.
+constexpr db::statement update_legacy_rows{"accounts.update_legacy_import_rows", R"(
+    update accounts.import_rows r set access_until = nullif(t.access_until, '')::timestamptz, access = t.access,
+      telegram_id = case when r.outcome = 'new' and not exists (select from accounts.users u
+        where u.telegram_id = t.telegram_id and u.telegram_proved_at is not null) then nullif(t.telegram_id, 0) end,
+      google_sub = case when r.outcome = 'new' and not exists (select from accounts.users u
+        where u.google_sub = t.google_sub) then nullif(t.google_sub, '') end
+    from unnest($2::bigint[], $3::text[], $4::text[], $5::bigint[], $6::text[])
+      as t (line, access_until, access, telegram_id, google_sub)
+    where r.import_id = $1 and r.line = t.line and r.outcome <> 'refused')"};
+
+constexpr db::statement select_stepik_owners{"accounts.verified_stepik_owners",
+    "select stepik_user_id, email from accounts.users where stepik_user_id = any ($1::bigint[]) and stepik_proved_at is not null"};
 
 // A person who corrects a table uploads it several times, so the older previews are deleted.
 // Started imports stay for a day. The others are bounded by delete_left.
@@ -68,7 +85,9 @@ constexpr db::statement select_own{"accounts.imports_of", R"(
 // u: the account that the importer has made for the row. at_stepik: the status of the Stepik link; what was found out
 // before the account changed last says nothing about it.
 constexpr db::statement select_rows{"accounts.rows_of_import", R"(
-    select r.*, u.id as user_id, s.at_stepik from accounts.imports i join accounts.import_rows r using (import_id)
+    select r.*, u.id as user_id, s.at_stepik, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
+      case when r.google_sub is not null then 'google' end], null) as identities
+    from accounts.imports i join accounts.import_rows r using (import_id)
     left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
       and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
       and case when r.line is not null then accounts.creator_has_access(u) end
@@ -89,16 +108,17 @@ constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
     join accounts.user_roles s on s.user_id = u.id where r.import_id = $1)"};
 
 constexpr db::statement update_started{"accounts.start_import",
-    "update accounts.imports set state = 'running', started_at = now(), request_id = $3, address = $4"
+    "update accounts.imports set state = 'running', started_at = now(), request_id = $3, address = $4,"
+    " is_started_by_operator = $5"
     " where user_id = $1 and import_id = $2 and state = 'looked_at' returning file_name"};
 
 constexpr db::statement lock_running{"accounts.lock_running_import",
-    "select import_id, user_id, file_name, request_id, address from accounts.imports"
+    "select import_id, user_id, file_name, request_id, address, course_id, is_started_by_operator from accounts.imports"
     " where state = 'running' order by started_at limit 1 for update skip locked"};
 
 constexpr db::statement select_waiting{"accounts.waiting_import_rows", R"(
     select line, email, first_name, last_name, stepik_user_id, code_box, locale, phone, outcome, fault_column,
-      fault_reason
+      fault_reason, access_until, telegram_id, google_sub
     from accounts.import_rows
     where import_id = $1 and outcome in ('new', 'fills') order by line limit $2)"};
 
@@ -153,14 +173,15 @@ struct existing_accounts
 {
     std::map<std::string, incomplete_account> accounts; // by lower-case email
     std::map<std::int64_t, stepik_id_status> stepik_ids;
+    std::map<base::uuid, stored_expiry> expiries; // of `accounts`, if the import has a course
 };
 
 existing_accounts load_existing_accounts(
-    db::transaction& tx, const staff_member& by, const student_table& table)
+    db::transaction& tx, const staff_member& by, const new_import& i, const std::vector<student_row>& rows)
 {
     std::vector<std::string> emails;
     std::vector<std::int64_t> ids;
-    for (const auto& r : table.rows) {
+    for (const auto& r : rows) {
         if (r.error)
             continue;
         emails.push_back(r.values.email);
@@ -168,7 +189,13 @@ existing_accounts load_existing_accounts(
             ids.push_back(*r.values.stepik_user_id);
     }
     existing_accounts out;
-    out.accounts = find_accounts_by_emails(tx, by, emails);
+    out.accounts = find_accounts_by_emails(tx, by, emails, !i.legacy_rows.empty());
+    if (i.course_id) {
+        std::vector<base::uuid> users;
+        for (const auto& [email, account] : out.accounts)
+            users.push_back(account.who.id);
+        out.expiries = load_student_expiries(tx, users, *i.course_id);
+    }
     out.stepik_ids = classify_stepik_ids(tx, by.name, ids);
     return out;
 }
@@ -225,6 +252,63 @@ row_plan plan_import_row(const existing_accounts& others, const student_row& r)
     return {"new"};
 }
 
+// A student of the legacy system may have signed in with Stepik under another address. Rejecting the row would leave
+// that account without its expiry, so the row names that account instead, and changes nothing else in it.
+std::vector<student_row> match_stepik_owners(db::transaction& tx, const staff_member& by, const new_import& i)
+{
+    auto rows = i.table.rows;
+    if (!i.course_id)
+        return rows;
+    std::set<std::string> named;
+    std::map<std::int64_t, student_row*> by_id;
+    std::vector<std::int64_t> ids;
+    for (auto& r : rows) {
+        named.insert(base::to_lower(r.values.email));
+        if (!r.error && r.values.stepik_user_id) {
+            by_id[*r.values.stepik_user_id] = &r;
+            ids.push_back(*r.values.stepik_user_id);
+        }
+    }
+    for (const auto& owner : tx.exec(select_stepik_owners, ids)) {
+        const auto id = db::get<std::int64_t>(owner, "stepik_user_id");
+        new_user values;
+        values.email = db::get<std::string>(owner, "email");
+        if (named.contains(base::to_lower(values.email)))
+            continue;
+        const auto seen = find_accounts_by_emails(tx, by, {values.email}, true);
+        if (!seen.empty() && seen.begin()->second.who.stepik_user_id == id)
+            by_id.at(id)->values = std::move(values);
+    }
+    return rows;
+}
+
+imported_access plan_row_access(const existing_accounts& others, const new_import& i, const student_row& r)
+{
+    if (!i.course_id)
+        return {};
+    std::optional<stored_expiry> stored;
+    if (const auto known = others.accounts.find(base::to_lower(r.values.email));
+        known != others.accounts.end())
+        stored = others.expiries.at(known->second.who.id);
+    return plan_imported_access(stored, i.legacy_rows.at(r.line).access_until, base::now());
+}
+
+void save_legacy_rows(db::transaction& tx, const existing_accounts& others, const new_import& i,
+    const std::vector<student_row>& rows)
+{
+    std::vector<std::int64_t> lines, telegram_ids;
+    std::vector<std::string> ends, effects, google_subs;
+    for (const auto& r : rows) {
+        const auto& legacy = i.legacy_rows.at(r.line);
+        lines.push_back(r.line);
+        ends.push_back(legacy.access_until ? base::to_iso8601(*legacy.access_until) : "");
+        effects.emplace_back(plan_row_access(others, i, r).effect);
+        telegram_ids.push_back(legacy.telegram_id);
+        google_subs.push_back(legacy.google_sub);
+    }
+    tx.exec(update_legacy_rows, i.import_id, lines, ends, effects, telegram_ids, google_subs);
+}
+
 new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& r)
 {
     auto out = db::read<new_user>(r);
@@ -238,7 +322,7 @@ new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_i
 std::string fill_missing_fields(
     db::transaction& tx, const actor& by, const staff_member& importer, const new_user& params)
 {
-    const auto found = find_accounts_by_emails(tx, importer, {params.email});
+    const auto found = find_accounts_by_emails(tx, importer, {params.email}, false);
     if (found.empty())
         return "known";
     const auto changes = missing_field_updates(found.begin()->second, params);
@@ -248,19 +332,41 @@ std::string fill_missing_fields(
     return "filled";
 }
 
-// Creates or fills the account, or stores why not. Changes that others made since the preview count.
-void apply_import_row(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const staff_member& importer, const base::uuid& import_id, const pqxx::row& r)
+std::vector<identity> declared_identities(const pqxx::row& import, const pqxx::row& r)
 {
+    std::vector<identity> out;
+    if (!db::get<bool>(
+            import, "is_started_by_operator")) // the owner can start the operator's preview on the site
+        return out;
+    for (const auto& [provider, column] : {std::pair{identity_provider::telegram, "telegram_id"},
+             std::pair{identity_provider::google, "google_sub"}})
+        if (const auto subject = db::get_optional<std::string>(r, column)) {
+            out.emplace_back().provider = provider;
+            out.back().subject = *subject;
+        }
+    return out;
+}
+
+// Creates or fills the account, or stores why not. Changes that others made since the preview count. The expiry
+// commits with the account, so nothing is granted in between.
+void apply_import_row(db::transaction& tx, const base::keyring& keys, const actor& by,
+    const staff_member& importer, const pqxx::row& import, const pqxx::row& r)
+{
+    const auto import_id = db::get<base::uuid>(import, "import_id");
     const auto line = db::get<int>(r, "line");
-    const auto params = new_user_from_row(keys, import_id, r);
+    const auto identities = declared_identities(import, r);
+    auto params = new_user_from_row(keys, import_id, r);
+    params.is_code_given = params.first_code || identities.empty(); // a generated code would never expire
     row_plan v{"created"};
     std::optional<db::param> kept_code;
     try {
         if (db::get<std::string>(r, "outcome") == "fills")
             v.outcome = fill_missing_fields(tx, by, importer, params);
         else {
-            if (const auto made = create_user(tx, keys, by, params); made.generated_code)
+            const auto made = create_user(tx, keys, by, params);
+            for (const auto& who : identities)
+                link_imported_identity(tx, by, made.user.id, who);
+            if (made.generated_code)
                 kept_code = db::bytea_param(encrypt_access_code(keys, import_id, line, *made.generated_code));
             v.error = {db::get<std::string>(r, "fault_column"), db::get<std::string>(r, "fault_reason")};
         }
@@ -270,6 +376,14 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
             v = {"known"};
         else
             v = {"refused", {error.field(), error.slug()}};
+    }
+    if (const auto course_id = db::get_optional<std::int64_t>(import, "course_id");
+        course_id && v.outcome != "refused")
+    {
+        const auto until = db::get_optional<base::time_point>(r, "access_until");
+        for (const auto& [email, account] : find_accounts_by_emails(tx, importer, {params.email}, true))
+            if (import_student_expiry(tx, by, account.who.id, *course_id, until) && v.outcome == "known")
+                v.outcome = "filled";
     }
     tx.exec(update_row, import_id, line, v.outcome, v.error.column, v.error.reason,
         kept_code ? *kept_code : db::param(nullptr));
@@ -285,13 +399,19 @@ void save_import_preview(db::transaction& tx, const base::keyring& keys, const a
                 std::string(texts::say(
                     "You have reached the daily import limit of {n} rows. Please try again tomorrow.")),
                 {{"n", std::to_string(max_started_rows)}}});
-    const auto others = load_existing_accounts(tx, load_importer(tx, i.user_id), i.table);
+    const auto importer = load_importer(tx, i.user_id);
+    if (i.course_id)
+        site::require_can_edit(importer.rights, *i.course_id, "legacy.course_id");
+    const auto rows = match_stepik_owners(tx, importer, i);
+    const auto others = load_existing_accounts(tx, importer, i, rows);
     std::vector<std::int64_t> lines;
     std::vector<std::int64_t> stepik_ids;
     std::vector<std::string> emails, first_names, last_names, boxes, locales, outcomes, columns, reasons,
         phones, text, fills;
-    for (const auto& r : i.table.rows) {
-        const auto v = plan_import_row(others, r);
+    for (const auto& r : rows) {
+        auto v = plan_import_row(others, r);
+        if ((v.outcome == "known" || v.outcome == "fills") && plan_row_access(others, i, r).is_changed)
+            v = {"fills", {}, v.fills + (v.fills.empty() ? "" : ",") + "access_until"};
         const bool is_new = v.outcome == "new";
         lines.push_back(r.line);
         emails.push_back(r.error ? r.email : r.values.email);
@@ -311,9 +431,12 @@ void save_import_preview(db::transaction& tx, const base::keyring& keys, const a
         fills.push_back(v.fills);
     }
     const auto separator = i.table.separator == 0 ? std::string() : std::string(1, i.table.separator);
-    tx.exec(insert_import, i.import_id, i.user_id, i.file_name, i.table.unused, i.table.encoding, separator);
+    tx.exec(insert_import, i.import_id, i.user_id, i.file_name, i.table.unused, i.table.encoding, separator,
+        i.course_id);
     tx.exec(insert_rows, i.import_id, lines, emails, first_names, last_names, stepik_ids,
         db::bytea_array_param(boxes), locales, outcomes, columns, reasons, phones, text, fills);
+    if (!i.legacy_rows.empty())
+        save_legacy_rows(tx, others, i, rows);
     tx.exec(delete_left, i.user_id, max_import_previews);
     write_audit(tx, by, "import.upload",
         audit_user_name(i.user_id) + "/import/" + base::to_string(i.import_id), nullptr,
@@ -362,7 +485,8 @@ std::set<int> staff_account_lines(db::transaction& tx, const base::uuid& import_
 bool start_import(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& import_id)
 {
-    const auto started = tx.exec(update_started, user_id, import_id, by.request_id, by.address);
+    const auto started =
+        tx.exec(update_started, user_id, import_id, by.request_id, by.address, by.who == site::admin_token);
     if (started.empty())
         return false;
     const auto view = find_import(tx, user_id, import_id);
@@ -387,7 +511,7 @@ bool process_import_batch(db::transaction& tx, const base::keyring& keys, int ma
     const auto importer = load_importer(tx, db::get<base::uuid>(found[0], "user_id"));
     const auto rows = tx.exec(select_waiting, import_id, max_rows);
     for (const auto& r : rows)
-        apply_import_row(tx, keys, by, importer, import_id, r);
+        apply_import_row(tx, keys, by, importer, found[0], r);
     if (static_cast<int>(rows.size()) < max_rows)
         tx.exec(update_done, import_id);
     return true;

@@ -14,6 +14,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,12 +22,23 @@
 
 namespace coursegate::web_gateway {
 
+// What `coursegate-ctl move-in` adds to a row. Only the operator may say this, so it is no column of the table.
+struct legacy_row
+{
+    std::optional<base::time_point> access_until{};
+    std::int64_t telegram_id = 0; // declared verified; 0: none
+    std::string google_sub;       // declared verified, or empty
+};
+
 struct new_import
 {
     base::uuid import_id{};
     base::uuid user_id{};
     std::string file_name;
     student_table table;
+    std::optional<std::int64_t>
+        course_id{}; // in which the rows get their access expiry, or lose an imported one
+    std::map<int, legacy_row> legacy_rows; // for each line of the table; empty for an author's import
 };
 // Stores the table with the expected outcome of each row: known (the importer sees an account with the email), fills
 // (the row has something that this account lacks), refused (for example, another user has the Stepik ID), or new. It
@@ -75,6 +87,8 @@ struct import_row
     std::string at_stepik{};
     std::optional<base::uuid> user_id{};          // set for the same accounts
     std::optional<base::secret> generated_code{}; // the generated code, if the table had none
+    std::string access{};                  // the expected imported_access::effect; empty without a course
+    std::vector<std::string> identities{}; // the providers whose IDs are to be linked
 };
 // The rows after line `after`, in the order of the file. An empty `outcome` means all rows; "not_linked" means people
 // whose progress is not read from Stepik's gradebook.

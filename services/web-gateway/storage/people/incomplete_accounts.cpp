@@ -19,17 +19,20 @@ constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
       case when u.created_by = $3 and accounts.creator_has_access(u) then u.created_by else '' end as created_by,
       exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff, accounts.has_signed_in(u.id) as has_come_in
     from accounts.users u where lower(u.email) in (select lower(e) from unnest($4::text[]) as e)
-      and ($1 or 'user/' || u.id = $3 or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
+      and ($1 or 'user/' || u.id = $3 or ($5 and u.created_by = $3)
+        or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
     order by lower(u.email), not $1 and u.created_by is distinct from $3, u.shares_email, u.id)"};
 
 } // namespace
 
-std::map<std::string, incomplete_account> find_accounts_by_emails(
-    db::transaction& tx, const staff_member& by, const std::vector<std::string>& emails)
+std::map<std::string, incomplete_account> find_accounts_by_emails(db::transaction& tx, const staff_member& by,
+    const std::vector<std::string>& emails, bool with_all_created)
 {
     std::map<std::string, incomplete_account> out;
     const auto scope = scope_of(by);
-    for (const auto& r : tx.exec(select_accounts, scope.everybody, scope.courses, scope.creator, emails)) {
+    for (const auto& r :
+        tx.exec(select_accounts, scope.everybody, scope.courses, scope.creator, emails, with_all_created))
+    {
         incomplete_account one;
         one.who.id = db::get<base::uuid>(r, "id");
         one.who.email = db::get<std::string>(r, "email");

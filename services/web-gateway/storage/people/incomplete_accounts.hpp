@@ -21,9 +21,10 @@ struct incomplete_account
     bool can_edit_sign_in = false; // phone and Stepik ID
 };
 
-// By lower-case email; only accounts that `by` sees.
-std::map<std::string, incomplete_account> find_accounts_by_emails(
-    db::transaction& tx, const staff_member& by, const std::vector<std::string>& emails);
+// By lower-case email; only accounts that `by` sees. `with_all_created`: also those that `by` has created, and
+// no longer sees because their owners have verified them.
+std::map<std::string, incomplete_account> find_accounts_by_emails(db::transaction& tx, const staff_member& by,
+    const std::vector<std::string>& emails, bool with_all_created);
 
 user_changes missing_field_updates(const incomplete_account& a, const new_user& params);
 std::vector<std::string> changed_field_names(const user_changes& changes);

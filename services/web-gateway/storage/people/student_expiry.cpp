@@ -21,6 +21,38 @@ constexpr db::statement upsert_student_expiry{"accounts.upsert_student_expiry", 
 constexpr db::statement delete_student_expiry{
     "accounts.remove_student_end", "delete from accounts.student_ends where user_id = $1 and course_id = $2"};
 
+// Only the audit log knows that staff have removed an end. An end without an audit row came from another account.
+constexpr db::statement select_stored_expiries{"accounts.stored_student_ends", R"(
+    select u.id, e.access_until, coalesce((select a.after ->> 'imported' is null from accounts.audit_log a
+        where a.target = 'user/' || u.id || '/course/' || $2::bigint and a.what in ('student_end.set', 'student_end.remove')
+        order by a.id desc limit 1), e.access_until is not null) as is_decided_here
+    from unnest($1::uuid[]) as u (id) left join accounts.student_ends e on e.user_id = u.id and e.course_id = $2::bigint)"};
+
+struct expiry_change
+{
+    std::optional<base::time_point> before, after;
+    bool is_imported = false;
+};
+
+void store_student_expiry(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, const expiry_change& change)
+{
+    if (change.after)
+        tx.exec(upsert_student_expiry, user_id, course_id, *change.after);
+    else
+        tx.exec(delete_student_expiry, user_id, course_id);
+    nlohmann::json after{{"access_until", site::json_of(change.after)}};
+    if (change.is_imported)
+        after["imported"] = true;
+    write_audit(tx, by, change.after ? "student_end.set" : "student_end.remove",
+        audit_user_name(user_id) + "/course/" + std::to_string(course_id),
+        {{"access_until", site::json_of(change.before)}}, after);
+    events::entitlement_changed changed;
+    changed.user_id = user_id;
+    changed.course_id = course_id;
+    outbox::add(tx, service_name, changed, site::cause_of(by));
+}
+
 void validate_student_expiry(const courses::course& c, base::time_point until)
 {
     using namespace std::chrono;
@@ -55,21 +87,33 @@ courses::student_course set_student_expiry(db::transaction& tx, const staff_memb
     auto out = require_student_course(tx, who, user_id, course_id);
     if (out.own_end == until)
         return out;
-    if (until) {
+    if (until)
         validate_student_expiry(out.course, *until);
-        tx.exec(upsert_student_expiry, user_id, course_id, *until);
-    }
-    else
-        tx.exec(delete_student_expiry, user_id, course_id);
-    write_audit(tx, by, until ? "student_end.set" : "student_end.remove",
-        audit_user_name(user_id) + "/course/" + std::to_string(course_id),
-        {{"access_until", site::json_of(out.own_end)}}, {{"access_until", site::json_of(until)}});
-    events::entitlement_changed changed;
-    changed.user_id = user_id;
-    changed.course_id = course_id;
-    outbox::add(tx, service_name, changed, site::cause_of(by));
+    store_student_expiry(tx, by, user_id, course_id, {out.own_end, until});
     out.own_end = until;
     return out;
+}
+
+std::map<base::uuid, stored_expiry> load_student_expiries(
+    db::transaction& tx, const std::vector<base::uuid>& users, std::int64_t course_id)
+{
+    std::map<base::uuid, stored_expiry> out;
+    for (const auto& r : tx.exec(select_stored_expiries, users, course_id))
+        out[db::get<base::uuid>(r, "id")] = {
+            db::get_optional<base::time_point>(r, "access_until"), db::get<bool>(r, "is_decided_here")};
+    return out;
+}
+
+bool import_student_expiry(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, const std::optional<base::time_point>& until)
+{
+    lock_user_row(tx, user_id);
+    const auto stored = load_student_expiries(tx, {user_id}, course_id).at(user_id);
+    if (!plan_imported_access(stored, until, base::now()).is_changed)
+        return false;
+    store_student_expiry(
+        tx, by, user_id, course_id, {.before = stored.until, .after = until, .is_imported = true});
+    return true;
 }
 
 } // namespace coursegate::web_gateway

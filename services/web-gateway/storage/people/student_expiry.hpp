@@ -2,6 +2,7 @@
 // how it relates to the course's end and to what the student has bought.
 #pragma once
 
+#include "domain/people/imported_access.hpp"
 #include "domain/staff_permissions.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/student_scope.hpp"
@@ -11,7 +12,9 @@
 #include "coursegate/courses/student_facts.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -26,5 +29,13 @@ courses::student_course require_student_course(
 // after the course's, or outside the years 2000 to 2099.
 courses::student_course set_student_expiry(db::transaction& tx, const staff_member& who, const actor& by,
     const base::uuid& user_id, std::int64_t course_id, const std::optional<base::time_point>& until);
+
+// Has an entry for each of `users`.
+std::map<base::uuid, stored_expiry> load_student_expiries(
+    db::transaction& tx, const std::vector<base::uuid>& users, std::int64_t course_id);
+
+// Applies plan_imported_access(), and returns whether the end has changed. The student need not be enrolled yet.
+bool import_student_expiry(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, const std::optional<base::time_point>& until);
 
 } // namespace coursegate::web_gateway

@@ -1,0 +1,29 @@
+// How long a student of the legacy system may watch. Days are text, such as "2026-01-02".
+//
+// Temporary until 2027-12-31: it goes with commands/legacy_import.cpp.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace coursegate::ctl {
+
+struct legacy_password
+{
+    std::string last_day; // empty: it never ends
+    bool is_active = true;
+};
+
+struct legacy_access
+{
+    std::string last_day{};  // empty: there is no end, or its day is unknown
+    std::string why_ended{}; // empty: it has not ended
+
+    bool is_limited() const { return !last_day.empty() || !why_ended.empty(); }
+};
+
+// The active password that lasts longest decides. Without any password there is no limit.
+legacy_access legacy_access_of(
+    const std::vector<legacy_password>& passwords, bool is_denied, const std::string& today);
+
+} // namespace coursegate::ctl
