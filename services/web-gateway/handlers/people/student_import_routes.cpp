@@ -258,11 +258,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
     import_view i;
-    std::vector<import_row> refused_rows;
-    std::vector<import_row> known_rows;
-    std::vector<import_row> filling_rows;
-    std::vector<import_row> new_rows;
-    std::vector<import_row> unlinked_rows;
+    std::vector<import_row> refused_rows, known_rows, filling_rows, new_rows, unlinked_rows;
     invitation_counts counts;
     auto body = [&](db::transaction& tx) {
         i = require_own_import(tx, who.user_id, id);
