@@ -69,6 +69,7 @@ find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/libs)
 include(targets)
 add_custom_target(programs) # the daemons and tools, without the test programs
+add_custom_target(core_programs) # the same without the modules
 
 enable_testing()
 

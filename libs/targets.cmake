@@ -3,11 +3,16 @@
 #   tests/*_test.cpp    needs nothing           -> <name>_test,   CTest label unit
 #   tests/*_pgtest.cpp  needs PostgreSQL        -> <name>_pgtest, CTest label pg
 #   tests/*_mqtest.cpp  needs RabbitMQ (and may use PostgreSQL) -> <name>_mqtest, CTest label mq
+# A module's tests also have the label module/<name>. Database and broker tests enable only their own module, and
+# those that their folder lists in the variable test_modules (`all` for every one).
 
 # coursegate_add_test(NAME LABEL COST COMMAND…). CTest starts the tests with the highest cost first.
 function(coursegate_add_test name label cost)
   add_test(NAME ${label}/${name} COMMAND ${ARGN} --reporter compact WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
   set_tests_properties(${label}/${name} PROPERTIES LABELS ${label} COST ${cost} SKIP_RETURN_CODE 77 TIMEOUT 1800)
+  if(module)
+    set_property(TEST ${label}/${name} APPEND PROPERTY LABELS module/${module})
+  endif()
 endfunction()
 
 # coursegate_test_program(TARGET LABEL [SOURCE…]) registers a Catch2 program with CTest as LABEL/TARGET. One with many
@@ -15,6 +20,17 @@ endfunction()
 function(coursegate_test_program target label)
   target_link_libraries(${target} PRIVATE coursegate_testkit)
   coursegate_use_precompiled(${target} tests)
+  set(modules ${module} ${test_modules})
+  if(label STREQUAL unit)
+    set(modules all) # without a database they cost nothing
+  endif()
+  list(TRANSFORM modules REPLACE ".+" "[with-\\0]")
+  list(JOIN modules "" module_tags)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${target}.modules.cpp)
+  file(CONFIGURE OUTPUT ${source} CONTENT "extern const char* const coursegate_module_tags = \"${module_tags}\";\n")
+  set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  target_sources(${target} PRIVATE ${source})
+
   list(LENGTH ARGN size)
   math(EXPR last_shard "${size} / 25")
   if(last_shard EQUAL 0)
@@ -112,6 +128,13 @@ endfunction()
 # the program and the tests link; include paths start at the service's own folder.
 function(coursegate_service name)
   cmake_parse_arguments(arg "" "" "LIBS;TEST;ASSETS" ${ARGN})
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/slice.json)
+    file(READ slice.json slice)
+    string(JSON kind GET "${slice}" kind)
+    if(kind STREQUAL "module")
+      set(module ${name})
+    endif()
+  endif()
   file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "^(tests/|main\\.cpp$)")
   add_library(${name}-lib STATIC ${sources})
@@ -125,6 +148,9 @@ function(coursegate_service name)
     target_link_libraries(${name} PRIVATE ${name}-lib)
     coursegate_use_precompiled(${name} common)
     add_dependencies(programs ${name})
+    if(NOT module)
+      add_dependencies(core_programs ${name})
+    endif()
     install(TARGETS ${name} RUNTIME DESTINATION bin)
   endif()
   coursegate_tests(${name} ${name}-lib ${arg_TEST})

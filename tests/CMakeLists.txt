@@ -6,6 +6,7 @@ target_link_options(crashpoint PRIVATE -fno-sanitize=all)
 target_link_libraries(crashpoint PRIVATE ${CMAKE_DL_LIBS})
 set_target_properties(crashpoint PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_dependencies(programs crashpoint)
+add_dependencies(core_programs crashpoint)
 
 if(BUILD_TESTING)
   add_subdirectory(bench)

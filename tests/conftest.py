@@ -10,6 +10,9 @@ A test takes the `world` fixture to get a system of its own. Tests share one thr
 
 A suite is a folder that has such a fixture in its conftest.py, with scope="package". That scope needs an
 __init__.py.
+
+A system has the modules of the test's `modules` marker, and without a marker all of them. Tests that share a system
+must share the marker, too: a file sets `pytestmark`, and a suite has an entry in SUITE_MODULES.
 """
 import contextlib
 import pathlib
@@ -19,7 +22,7 @@ import pytest
 
 pytest.register_assert_rewrite("support")  # before the first import from it
 
-from support import telegram_contract
+from support import slices, telegram_contract
 from support.external_commands import require_docker, run
 from support.queue_pool import spare_queue_folder
 from support.world import World, remove_queues
@@ -40,11 +43,18 @@ SLOWEST_GROUPS = (
     "integration/demo",
     "integration/telegram_bot",
 )
+SUITE_MODULES = {
+    "e2e/live": ("stage", "publisher", "guest-list", "rewards"),
+    "e2e/posts": ("publisher", "fulfilment", "guest-list", "rewards", "stage"),
+    "e2e/rewards": ("rewards", "billing"),
+    "e2e/shows": ("box-office", "billing", "guest-list", "rewards", "stage"),
+}
 
 
 def pytest_addoption(parser):
     parser.addoption("--long", metavar="PART", help="run only the long tests of this part, or of all parts with 'all'")
     parser.addoption("--only", metavar="WORD", default="", help="run only the tests with WORD in their path or name")
+    parser.addoption("--module", choices=slices.MODULES, help="run only the tests whose marker names this module")
     parser.addoption("--all-telegram-methods", action="store_true", help="fail if a method in the code is never called")
     parser.addoption("--docs", action="store_true", help="update the table in docs/operations/game-day.md")
     parser.addoption("--write-conversations", action="store_true", help="write integration/conversations again")
@@ -88,7 +98,15 @@ def check_long_part(part, where):
         raise pytest.UsageError(f"{where}: {part} is not a part of the long tests ({', '.join(parts)})")
 
 
+def marked_modules(item):
+    """None for a test of all modules together."""
+    marker = item.get_closest_marker("modules")
+    return marker.args if marker else SUITE_MODULES.get(group_of(item))
+
+
 def is_selected(item):
+    if (module := item.config.getoption("module")) and module not in (marked_modules(item) or ()):
+        return False
     part, word = item.config.getoption("long"), item.config.getoption("only")
     long = item.get_closest_marker("long")
     is_in_tier = part in ("all", long.args[0]) if long else not part
@@ -103,6 +121,8 @@ def pytest_collection_modifyitems(config, items):
         check_long_part(config.getoption("long"), "--long")
     for item in items:
         item.add_marker(pytest.mark.xdist_group(group_of(item)))
+        if item.get_closest_marker("main_path") and marked_modules(item) != ():
+            raise pytest.UsageError(f"{item.nodeid}: a main path needs the marker modules(), without any module")
         if long := item.get_closest_marker("long"):
             check_long_part(long.args[0], item.nodeid)
             if not item.get_closest_marker("timeout"):
@@ -110,6 +130,12 @@ def pytest_collection_modifyitems(config, items):
     config.hook.pytest_deselected(items=[item for item in items if not is_selected(item)])
     ranks = {group: rank for rank, group in enumerate(SLOWEST_GROUPS)}
     items[:] = sorted(filter(is_selected, items), key=lambda item: ranks.get(group_of(item), len(ranks)))
+
+
+@pytest.hookimpl(tryfirst=True)  # before the fixtures
+def pytest_runtest_setup(item):
+    modules = marked_modules(item)
+    World.default_modules = slices.MODULES if modules is None else slices.with_required(modules)
 
 
 @pytest.hookimpl(hookwrapper=True)

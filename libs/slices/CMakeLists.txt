@@ -17,6 +17,7 @@ add_custom_command(
   COMMENT "Embedding slice declarations and migrations"
   VERBATIM)
 
+set(test_modules all)
 coursegate_lib(slices PUBLIC coursegate_base coursegate_db coursegate_amqp
   PRIVATE coursegate_log nlohmann_json::nlohmann_json fmt::fmt OpenSSL::Crypto)
 target_sources(coursegate_slices PRIVATE ${embedded})

@@ -3,8 +3,12 @@ between; then looks at analytics, the students behind the figures and the audit 
 Every page is checked with axe-core in both themes."""
 import subprocess
 
+import pytest
+
 from support.node import SCREENSHOTS, node_command
 from support.world import COURSE, eventually
+
+pytestmark = pytest.mark.modules()
 
 SCREENS = ("desk", "phone")
 EACH = 3  # passes: watched live, held back by the pause, and on desktop one while the gateway is away

@@ -2,8 +2,12 @@
 pastes a media table with one bad row, sees the difference, fixes it and saves it; sees who would gain by a rule
 and saves it, and it unlocks a video; makes a webhook, which their server receives. On a phone and on desktop,
 each page checked with axe-core in both themes."""
+import pytest
+
 from support.node import SCREENSHOTS, run_node
 from support.world import COURSE, eventually
+
+pytestmark = pytest.mark.modules("webhook-sender")
 
 
 def test_author_connects_a_course_maps_videos_and_sets_a_rule(world):

@@ -1,8 +1,12 @@
 """In a free Stepik course, a student connects Stepik, gets the videos, loses the token and connects again. The
 author is shown who is visible. Each page is checked with axe-core, on desktop and on a phone."""
+import pytest
+
 from support.free_courses import start_free_course
 from support.node import SCREENSHOTS, run_node
 from support.world import COURSE
+
+pytestmark = pytest.mark.modules()
 
 
 def test_student_connects_and_reconnects_stepik(world):

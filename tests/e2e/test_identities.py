@@ -4,8 +4,12 @@ desktop and on a phone."""
 import json
 import subprocess
 
+import pytest
+
 from support.node import SCREENSHOTS, node_command, run_node
 from support.world import COURSE, free_port
+
+pytestmark = pytest.mark.modules()
 
 BOT = "7654321:AAtest-token-of-nobody"
 

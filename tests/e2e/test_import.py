@@ -10,6 +10,8 @@ from support.browser_callbacks import serve_callbacks
 from support.node import SCREENSHOTS, run_node
 from support.world import COURSE, free_port
 
+pytestmark = pytest.mark.modules()
+
 
 @pytest.fixture
 def brake_url(world):

@@ -9,6 +9,8 @@ from support.free_courses import enable_sign_in, make_free
 from support.node import SCREENSHOTS, run_node
 from support.world import COURSE, PRODUCTION_LIMITS, eventually
 
+pytestmark = pytest.mark.modules()
+
 
 def new_students(world, count):
     return world.control("POST", "/students", {"course": COURSE, "count": count})["students"]

@@ -3,9 +3,13 @@ back and main button), students see a video unlock by the main button and play i
 guests another daemon's page; then sign-ins that fail. An anonymous visitor goes from /start to a playing video,
 bought with Stars, in counted taps. Questions from the site, the app and the chat get their answers. Every view is
 checked with axe-core in a light and a dark theme."""
+import pytest
+
 from support.node import SCREENSHOTS, run_node
 from support.phone import Phone
 from support.world import BOT_TOKEN, COURSE, eventually, free_port
+
+pytestmark = pytest.mark.modules("billing", "guest-list")
 
 SCREENS = ("desk", "phone")
 

@@ -16,7 +16,7 @@ from visitor import Refused, Visitor
 CORE_SCHEMAS = {"access", "accounts", "catalog", "learning", "telegram"}
 UNKNOWN_ID = "01900000-0000-7000-8000-000000000000"
 SELECTIONS = [
-    pytest.param([], id="core", marks=pytest.mark.main_path),
+    pytest.param([], id="core", marks=[pytest.mark.main_path, pytest.mark.modules()]),
     *(pytest.param([name], id=name, marks=pytest.mark.long("modules")) for name in slices.MODULES),
 ]
 # These routes are requested, too, but may reject or redirect. Every other route must show its page to somebody.

@@ -3,8 +3,12 @@ sign in with them; then they change their email; the mail server rejects and fai
 desktop, each page checked with axe-core in both themes."""
 import json
 
+import pytest
+
 from support.node import SCREENSHOTS, run_node
 from support.world import eventually, free_port
+
+pytestmark = pytest.mark.modules()
 
 
 def test_students_set_passwords_and_change_addresses_by_email(world):

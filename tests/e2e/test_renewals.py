@@ -7,6 +7,8 @@ from support.renewals import AUTHOR, DAY, HOUR, PRICES, renewal_shop, text_of
 from support.world import COURSE, eventually
 from visitor import Refused
 
+pytestmark = pytest.mark.modules("billing")
+
 
 @pytest.fixture(scope="module")
 def running_shop():

@@ -1,8 +1,12 @@
 """A newcomer plays a student on the sandbox's pages, in a real browser on desktop and on a phone: passes a lesson by
 clicking and sees its video unlock, through all daemons; talks to a bot on the student's phone and opens the
 site's Mini App there."""
+import pytest
+
 from support.node import SCREENSHOTS, run_node
 from support.world import free_port
+
+pytestmark = pytest.mark.modules()
 
 BOT = "8090000001:sandbox-bot-token-known-to-everyone"
 TELEGRAM_OFFSET = 6_000_000_000  # how much higher a student's id at the sandbox's Telegram is

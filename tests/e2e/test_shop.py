@@ -19,6 +19,8 @@ from support.legacy_worker import run_legacy_worker
 from support.school import School
 from support.world import COURSE, TOKEN, eventually, free_port
 
+pytestmark = pytest.mark.modules("billing", "fulfilment", "box-office")
+
 SCREENS = ("desk", "phone")
 ABOUT = (
     "# What you will learn\n- Write **your own programs** from the first lesson\n- Work with strings, lists and files"
@@ -80,7 +82,6 @@ def shop(world, lessons):
     return shop
 
 
-@pytest.mark.main_path
 @pytest.mark.usefixtures("shop")
 def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
     shop = "/shop/" + put_on_sale(

@@ -9,6 +9,8 @@ import pytest
 from support.node import SCREENSHOTS, run_node
 from support.world import COURSE, eventually, free_port
 
+pytestmark = pytest.mark.modules()
+
 SCREENS = ("phone", "desk", "script-less", "newcomer")
 
 
@@ -121,6 +123,7 @@ def test_student_without_javascript_watches_and_deletes_the_account(world, cours
     world.assert_no_dead_letters()
 
 
+@pytest.mark.modules("guest-list")
 def test_guests_come_by_invitation(world, course):
     """Two people whom Stepik knows and no course lists."""
     world.start("guest-list")

@@ -8,6 +8,8 @@ from support import broadcasts
 from support.node import SCREENSHOTS, run_node
 from support.world import COURSE, World, eventually, free_port
 
+pytestmark = pytest.mark.modules()
+
 SCREENS = ("desk", "phone")
 QUEUE = "boomstream-grant.passes"
 

@@ -2,11 +2,15 @@
 Today and sees only their own lines and menu entries; the bot says the same words. The ten most frequent things
 that an author does are clicked through from Today, and the clicks are counted."""
 from shop import sell_review_package
+import pytest
+
 from support.clock import use_midday_time_zone
 from support.node import SCREENSHOTS, run_node
 from support.phone import OFFSET, Phone, link_account, enable_staff_commands
 from support.purchases import PurchaseScenario
 from support.world import COURSE, eventually, free_port
+
+pytestmark = pytest.mark.modules("billing", "fulfilment", "guest-list", "monitor", "webhook-sender")
 
 STUDENTS, STUCK, AWAY, PASSING = 200, 22, 23, 6
 FIRST_NAMES = [

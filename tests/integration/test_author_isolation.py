@@ -16,6 +16,8 @@ from support.other_author import OTHER_AUTHORS_COURSE, create_other_author
 from support.world import BOT_TOKEN, World, call, eventually, free_port
 from visitor import Refused, Visitor
 
+pytestmark = pytest.mark.modules("guest-list")
+
 
 class Mailbox:
     """Bob's: the texts of the emails to mine@bob.example."""

@@ -1,7 +1,11 @@
 """The canary student gets from Stepik to an unlocked video and back. The game day breaks the other components."""
 import time
 
+import pytest
+
 from support.world import call, eventually
+
+pytestmark = pytest.mark.modules("monitor")
 
 
 def test_the_canary_passes_and_names_a_broken_provider(world):

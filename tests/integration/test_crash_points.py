@@ -5,6 +5,8 @@ import random
 import pytest
 from support.crash_points import run_crash_points
 
+pytestmark = pytest.mark.modules()
+
 GRANT_STRIDE, SWEEP_PAGE_STRIDE = 4, 36
 
 

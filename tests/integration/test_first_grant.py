@@ -8,11 +8,13 @@ import uuid
 import pytest
 from support.world import COURSE, TOKEN, World, call, eventually
 
+pytestmark = pytest.mark.modules()
+
 
 @contextlib.contextmanager
-def running_core(name):
+def running_core(name, modules=None):
     """The core daemons. In the end every daemon has to stop cleanly."""
-    with World(name) as world:
+    with World(name, modules=modules) as world:
         world.start_all()
         yield world
         world.assert_no_crashes()
@@ -39,7 +41,7 @@ def add_students(world, lessons):
 
 @pytest.fixture(scope="module")
 def world():
-    with running_core("first_grant") as world:
+    with running_core("first_grant", modules=[]) as world:
         yield world
 
 
@@ -55,7 +57,7 @@ def students(world, lessons):
 
 @pytest.fixture
 def own_world():
-    with running_core("first_grant_for_buyers") as world:
+    with running_core("first_grant_with_module") as world:
         yield world
 
 
@@ -114,8 +116,11 @@ def test_staff_revoke_and_grant_by_hand(world, lessons, students):
     eventually(30, "granted again by hand", lambda: world.grants() == before)
 
 
-def test_a_guest_has_access_until_the_invitation_ends(world):
+@pytest.mark.modules("guest-list")
+def test_a_guest_has_access_until_the_invitation_ends(own_world):
     """A guest has every video. When the invitation is withdrawn or expires, the buyers at Boomstream go, too."""
+    world = own_world
+    add_students(world, add_course(world))
     world.start("guest-list")
     world.gateway("POST", "/v1/users", {"email": "guest@example.org"})
 
@@ -150,6 +155,7 @@ def test_a_guest_has_access_until_the_invitation_ends(world):
     eventually(60, "the guest's grants are closed here, too", lambda: world.grants() == grants_before)
 
 
+@pytest.mark.modules("billing")
 def test_a_paid_course_opens_only_to_buyers(own_world):
     """A pass unlocks nothing that was not bought. What it unlocks to a buyer is gone from Boomstream after a refund;
     how soon is printed."""

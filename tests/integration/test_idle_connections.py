@@ -9,6 +9,8 @@ import urllib.parse
 import pytest
 from support.world import Failed, call, eventually
 
+pytestmark = pytest.mark.modules()
+
 TARGET_CONNECTIONS = 10_000
 SLOW_SENDERS = 200
 OTHER_FILES = 600  # of the gateway and of this script

@@ -5,6 +5,8 @@ and no dead letter or outbox row is left. The seed is printed, and FAULT_SEED re
 import pytest
 from support.fault_injection import random_kills, run_with_faults
 
+pytestmark = pytest.mark.modules()
+
 
 @pytest.mark.main_path
 def test_100_passes_survive_6_kills():

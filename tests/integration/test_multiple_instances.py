@@ -1,6 +1,10 @@
 """Two instances of stepik-sync and two of boomstream-grant run at once."""
 
+import pytest
+
 from support.fault_injection import no_disruption, run_with_faults
+
+pytestmark = pytest.mark.modules()
 
 
 def test_instances_share_the_work_and_repeat_no_call():

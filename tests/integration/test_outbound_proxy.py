@@ -13,6 +13,8 @@ import pytest
 from support.phone import Phone
 from support.world import BOT_TOKEN, DAEMONS, call, eventually, free_port
 
+pytestmark = pytest.mark.modules("billing", "monitor")
+
 PASSWORD = "tunnel-4f9c2e71"
 
 

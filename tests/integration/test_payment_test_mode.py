@@ -8,6 +8,8 @@ from support.school import School
 from support.world import COURSE, World, eventually
 from visitor import Refused, Visitor
 
+pytestmark = pytest.mark.modules("billing")
+
 # provider: the sandbox's new account, what the seller types, the live keys, and the price as the order form names it
 ACCOUNTS = {
     "yookassa": ({"shop": "7"}, {"shop_id": "7", "secret": "test_7"}, shop.SHOP, "RUB 150000"),

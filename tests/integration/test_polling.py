@@ -3,6 +3,8 @@ import pytest
 from support.crash_points import CrashRun, run_crash_points
 from support.world import COURSE, World, eventually
 
+pytestmark = pytest.mark.modules()
+
 RARE_SWEEPS = {"stepik-sync": {"STEPIK_SWEEP_SECONDS": "3600"}}
 
 

@@ -11,6 +11,8 @@ import pytest
 from support.probe import NO_STEPIK, Probe, intercepting_proxy
 from support.world import COURSE, World, eventually
 
+pytestmark = pytest.mark.modules()
+
 ASSUMPTIONS = [f"S{n}" for n in range(12)] + [f"B{n}" for n in range(1, 15)]
 NEED_MANUAL_CHECK = {"S2", "S6", "S7", "S8", "B9"}
 HAVE_A_FALLBACK = {"S1", "S2", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "B2", "B10", "B12", "B13"}

@@ -19,6 +19,8 @@ from support.subscriptions import (
 )
 from support.world import COURSE, call, eventually
 
+pytestmark = pytest.mark.modules()
+
 DELAY_SECONDS = 20  # of a response; the daemon is killed before it comes
 
 

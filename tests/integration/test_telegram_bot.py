@@ -5,6 +5,8 @@ from support.phone import OFFSET, Phone, link_account
 from support.traces import wait_for_no_traces
 from support.world import BOT_TOKEN, COURSE, World, call, eventually, free_port
 
+pytestmark = pytest.mark.modules()
+
 
 def check_lesson_navigation(phone, lesson, title):
     phone.send("/start")
@@ -161,7 +163,7 @@ def check_account_deletion(world, phone, user):
     wait_for_no_traces(world, identifiers)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def world():
     with World("telegram_bot") as world:
         world.gateway_url = f"http://127.0.0.1:{free_port()}"  # the Mini App's site knows its own address
@@ -169,7 +171,8 @@ def world():
         # The bot keeps to three, but what it sends in time may arrive late.
         world.control("PUT", "/settings", {"telegram_chat_at_once": 4})
         world.start("telegram-bot")
-        world.start("billing")
+        for module in world.modules:
+            world.start(module)
         world.connect_course()
         yield world
         assert world.control("GET", "/telegram/ledger")["refused"] == 0, "Telegram's rate limits were exceeded"
@@ -186,9 +189,8 @@ def test_a_stranger_browses_the_courses(world):
     stranger.wait_for_edit(hello, "📚")
 
 
-@pytest.mark.main_path
-def test_a_student_learns_buys_gets_a_refund_and_is_erased(world):
-    """This is one story, because the erasure at its end has to remove what every earlier step has stored."""
+def learn_in_chat(world):
+    """A new student passes the first lesson. Returns their phone, Stepik ID and account, and the next lesson."""
     lessons = [lesson for lesson, steps in world.lessons() if steps > 0]
     world.attach_videos(lessons[:3])
     ((stepik_id, user),) = world.enrol(1)
@@ -203,9 +205,21 @@ def test_a_student_learns_buys_gets_a_refund_and_is_erased(world):
     phone = Phone(world, stepik_id + OFFSET)
     check_lesson_navigation(phone, lessons[0], titles[lessons[0]])
     check_unlock_notification(world, phone, stepik_id, lessons[0], titles[lessons[0]])
+    return phone, stepik_id, user, lessons[1]
+
+
+@pytest.mark.main_path
+def test_a_student_is_told_of_an_unlocked_video(world):
+    learn_in_chat(world)
+
+
+@pytest.mark.modules("billing")
+def test_a_student_learns_buys_gets_a_refund_and_is_erased(world):
+    """This is one story, because the erasure at its end has to remove what every earlier step has stored."""
+    phone, stepik_id, user, lesson = learn_in_chat(world)
     check_student_commands(world, phone)
     set_up_shop(world)
-    check_purchase_in_chat(world, phone, stepik_id, lessons[1])
-    check_stars_refund(world, phone, lessons[1])
-    check_free_order(world, phone, lessons[1])
+    check_purchase_in_chat(world, phone, stepik_id, lesson)
+    check_stars_refund(world, phone, lesson)
+    check_free_order(world, phone, lesson)
     check_account_deletion(world, phone, user)

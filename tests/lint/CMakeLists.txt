@@ -6,7 +6,9 @@ function(add_lint name labels)
 endfunction()
 
 add_lint(commands programs ${CMAKE_CURRENT_SOURCE_DIR}/commands ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
-add_lint(docs programs ${CMAKE_SOURCE_DIR}/docs/write --check ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+add_lint(docs "" ${CMAKE_SOURCE_DIR}/docs/write --check)
+# The reference of settings comes from all daemons, including the modules.
+add_lint(docs-settings "programs;slow" ${CMAKE_SOURCE_DIR}/docs/write --check ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_lint(compose "" ${CMAKE_SOURCE_DIR}/deploy/docker/write-compose --check)
 add_lint(tidy slow ${CMAKE_CURRENT_SOURCE_DIR}/tidy)
 

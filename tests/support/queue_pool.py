@@ -2,12 +2,14 @@
 the broker four seconds of processor time, and a run has some sixty systems.
 
 TEST_SPARE_QUEUES names a folder that lives no longer than the broker; without it every system gets new queues.
-The folder has a file for each spare set, named `<build>.<prefix>`. Deleting the file claims the set."""
+The folder has a file for each spare set, named `<kind>.<time>.<prefix>`. Deleting the file claims the set."""
 import contextlib
 import os
 import pathlib
 import tempfile
+import time
 
+MAX_SPARE_SETS = 4  # idle queues cost the broker processor time, too
 _OF_PREFIX = 'string:prefix(element(4, {}), <<"{}.">>) =/= nomatch'
 
 
@@ -27,20 +29,30 @@ def spare_queue_folder(remove_queues):
 
 
 class QueuePool:
-    """`eval_on_broker` evaluates Erlang in the broker. `build` tells builds apart, since their queues may differ."""
+    """`eval_on_broker` evaluates Erlang in the broker. `kind` identifies the build and the enabled modules."""
 
-    def __init__(self, eval_on_broker, build):
-        self._eval_on_broker, self._build = eval_on_broker, build
+    def __init__(self, eval_on_broker, kind):
+        self._eval_on_broker, self._kind = eval_on_broker, kind
         self._folder = pathlib.Path(os.environ["TEST_SPARE_QUEUES"]) if "TEST_SPARE_QUEUES" in os.environ else None
         self._as_declared = None
 
     def take(self):
         """The prefix of a set of empty queues, or None."""
-        for file in sorted(self._folder.glob(f"{self._build}.*")) if self._folder else ():
+        return next(self._claim(self._newest_first(f"{self._kind}.*")), None)
+
+    def take_surplus(self):
+        """The prefixes of the sets that have waited longest, beyond MAX_SPARE_SETS. The caller deletes them."""
+        return list(self._claim(self._newest_first("*")[MAX_SPARE_SETS:]))
+
+    def _newest_first(self, pattern):
+        return sorted(self._folder.glob(pattern), key=lambda file: file.suffixes, reverse=True) if self._folder else []
+
+    @staticmethod
+    def _claim(files):
+        for file in files:
             with contextlib.suppress(FileNotFoundError):  # another test was faster
                 file.unlink()
-                return file.suffix[1:]
-        return None
+                yield file.suffix[1:]
 
     def begin(self, prefix):
         """Call before any daemon starts. Purges once more, in case a retry was between two queues when the last test ended."""
@@ -51,7 +63,7 @@ class QueuePool:
         """False: the test has changed queues or bindings, or has left a consumer, and the caller deletes the queues."""
         if self._as_declared is None or self._purge(prefix) != self._as_declared:
             return False
-        (self._folder / f"{self._build}.{prefix}").touch()
+        (self._folder / f"{self._kind}.{time.monotonic_ns():020}.{prefix}").touch()
         return True
 
     def _purge(self, prefix):

@@ -37,6 +37,7 @@ from visitor import Visitor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DAEMONS = ("web-gateway", "stepik-sync", "boomstream-grant")  # tests that need telegram-bot start it
+MAX_TEMPLATES = 16  # each build has one for each set of modules
 COURSE = 247644
 TOKEN = "integration-token-0123456789abcdef"
 BOT_TOKEN = "8090000001:sandbox-bot-token-known-to-everyone"  # at Telegram
@@ -142,10 +143,12 @@ def wait(seconds):
 
 
 @functools.cache
-def template_name(ctl):
+def template_name(ctl, modules):
     """The migrations and queues are compiled into coursegate-ctl, so its bytes identify what `migrate` creates."""
     with open(ctl, "rb") as file:
-        return "it_migrated_" + hashlib.file_digest(file, "sha1").hexdigest()[:16]
+        digest = hashlib.file_digest(file, "sha1")
+    digest.update(modules.encode())
+    return "it_migrated_" + digest.hexdigest()[:16]
 
 
 def call(base, method, path, body=None, token=None, timeout=30, once=None):
@@ -179,11 +182,12 @@ def cookie_of(visitor):
 
 class World:
     running = []  # conftest.py sets `failed` in these when a test fails
+    default_modules = slices.MODULES  # conftest.py sets those of the running test
 
     def __init__(self, name, bin_dir=None, extra_env=None, modules=None):
-        """`modules` lists the enabled modules, with those that they require. None enables all."""
+        """`modules` lists the enabled modules, with those that they require. None means the default."""
         self.name = name
-        self.modules = sorted(slices.MODULES if modules is None else modules)
+        self.modules = sorted(World.default_modules if modules is None else modules)
         self.bin = bin_dir and pathlib.Path(bin_dir)  # for the programs of another build
         self.failed = False
         self.extra_env = extra_env or {}
@@ -207,25 +211,20 @@ class World:
 
     # ---- life cycle ------------------------------------------------------------------------------
     def __enter__(self):
-        template = template_name(self.program("coursegate-ctl"))
+        template = template_name(self.program("coursegate-ctl"), ",".join(self.modules))
         self._spares = QueuePool(eval_on_broker, template)
-        if self.modules == sorted(slices.MODULES):
-            is_copy = self._create_database(template)
-            if is_copy and (spare := self._spares.take()):
-                self.prefix = spare
-            elif is_copy:
-                self.ctl("migrate")  # declares the queues
-            self._spares.begin(self.prefix)
-        else:  # The template and the spare queues have all modules.
-            with self.connect_to_server("postgres") as db:
-                db.cursor().execute(f'CREATE DATABASE "{self.database}"')
-            self.ctl("migrate")
+        is_copy = self._create_database(template)
+        if is_copy and (spare := self._spares.take()):
+            self.prefix = spare
+        elif is_copy:
+            self.ctl("migrate")  # declares the queues
+        self._spares.begin(self.prefix)
         self.keep_queues(self.resolve_placeholder("broker", "admin"))
         World.running.append(self)
         return self
 
     def _create_database(self, template):
-        """Copies the template and returns True. The first system of a build migrates and saves the template instead."""
+        """Copies the template and returns True. The first system of its kind migrates and saves the template instead."""
         with self.connect_to_server("postgres") as db, db.cursor() as server:
             # The lock ends with the connection. Systems that start together wait for one template, and no template is
             # dropped just before it is copied.
@@ -235,11 +234,11 @@ class World:
             if template in known:
                 server.execute(f'CREATE DATABASE "{self.database}" TEMPLATE "{template}" STRATEGY file_copy')
                 # The privileges on a database are not copied with it.
-                roles = ", ".join(services.database_role(daemon) for daemon in services.daemons())
+                roles = ", ".join(services.database_role(daemon) for daemon in slices.CORE + self.modules)
                 server.execute(f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC')
                 server.execute(f'GRANT CONNECT ON DATABASE "{self.database}" TO {roles}')
                 return True
-            for old in known[4:]:
+            for old in known[MAX_TEMPLATES:]:
                 server.execute(f'DROP DATABASE "{old}"')
             server.execute(f'CREATE DATABASE "{self.database}"')
             self.ctl("migrate")
@@ -288,6 +287,8 @@ class World:
         self.stop_queue_keeper()
         if failed or not self._spares.return_to_pool(self.prefix):
             remove_queues(self.prefix)
+        for prefix in self._spares.take_surplus():
+            remove_queues(prefix)
         with self.connect_to_server("postgres") as db:
             db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')
         if not failed:

@@ -1,6 +1,6 @@
 #include "coursegate/outbox/outbox.hpp"
 
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/testkit/database.hpp"
 
 #include <catch2/catch.hpp>
@@ -35,7 +35,7 @@ struct fixture
 {
     // Any daemon's role: all have the same tables.
     testkit::database data;
-    db::session me{data.settings_as(slices::all().front().service)};
+    db::session me{data.settings_as(slices::enabled_slices().front().service)};
 };
 
 } // namespace
@@ -106,7 +106,7 @@ TEST_CASE("a message is new to a handler exactly once, however many try at the s
     std::vector<std::thread> all;
     for (int i = 0; i < 6; ++i)
         all.emplace_back([&] {
-            db::session s(f.data.settings_as(slices::all().front().service));
+            db::session s(f.data.settings_as(slices::enabled_slices().front().service));
             for (int n = 0; n < 50; ++n)
                 firsts += ask(s, "race", std::to_string(n)) ? 1 : 0;
         });

@@ -3,7 +3,7 @@
 #include "coursegate/amqp/queue_inspector.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/outbox/relay.hpp"
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/testkit/broker.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
@@ -72,7 +72,7 @@ struct fixture
     testkit::database data;
     testkit::broker broker{one_queue()};
     boost::asio::io_context loop;
-    db::session me{data.settings_as(slices::all().front().service)};
+    db::session me{data.settings_as(slices::enabled_slices().front().service)};
 };
 
 } // namespace
@@ -80,7 +80,7 @@ struct fixture
 TEST_CASE("every committed event arrives once, with its envelope as properties")
 {
     fixture f;
-    db::pool pool(f.loop.get_executor(), f.data.settings_as(slices::all().front().service));
+    db::pool pool(f.loop.get_executor(), f.data.settings_as(slices::enabled_slices().front().service));
     amqp::publisher publisher(f.loop.get_executor(), f.broker.settings(), one_queue());
     outbox::relay relay(f.loop.get_executor(), pool, publisher);
     const auto all = make_events(1200);
@@ -116,7 +116,7 @@ TEST_CASE("a broker connection cut again and again loses no event")
     testkit::tcp_proxy between(f.broker.url());
     auto through = f.broker.settings();
     through.addresses = amqp::parse_addresses(base::secret(between.url(f.broker.url())));
-    db::pool pool(f.loop.get_executor(), f.data.settings_as(slices::all().front().service));
+    db::pool pool(f.loop.get_executor(), f.data.settings_as(slices::enabled_slices().front().service));
     amqp::publisher publisher(f.loop.get_executor(), through, one_queue());
     outbox::relay_settings s;
     s.batch = 50;

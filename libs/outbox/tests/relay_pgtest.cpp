@@ -4,7 +4,7 @@
 
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
-#include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
 #include "coursegate/testkit/tcp_proxy.hpp"
@@ -63,7 +63,7 @@ struct fixture
 {
     explicit fixture(int connections = 4)
     {
-        options = data.settings_as(slices::all().front().service);
+        options = data.settings_as(slices::enabled_slices().front().service);
         options.connections = connections;
     }
 
@@ -140,7 +140,7 @@ struct fixture
     testkit::database data;
     db::settings options;
     boost::asio::io_context loop;
-    db::session me{data.settings_as(slices::all().front().service)};
+    db::session me{data.settings_as(slices::enabled_slices().front().service)};
 };
 
 } // namespace

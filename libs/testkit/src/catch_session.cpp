@@ -1,18 +1,43 @@
-// Prints which servers the tests use, and keeps the log quiet (TEST_LOG=1 shows it).
+// Enables each case's modules, prints which servers the tests use, and keeps the log quiet (TEST_LOG=1 shows it).
 #define CATCH_CONFIG_RUNNER
 #include <catch2/catch.hpp>
 
 #include "catch_session.hpp"
 #include "coursegate/log/log.hpp"
+#include "coursegate/slices/enabled_modules.hpp"
+#include "coursegate/testkit/database.hpp"
 #include "servers.hpp"
 
 #include <cstdlib>
 #include <iostream>
 
 namespace coursegate::testkit {
+namespace {
 
-int run_catch_session(int argc, char** argv)
+std::string tags_of_program;
+
+// The tags are [with-NAME] and [with-all].
+struct module_selector : Catch::TestEventListenerBase
 {
+    using Catch::TestEventListenerBase::TestEventListenerBase;
+
+    void testCaseStarting(const Catch::TestCaseInfo& test) override
+    {
+        const auto tags = tags_of_program + test.tagsAsString();
+        const auto has = [&](const std::string& name) { return tags.find("[with-" + name + "]") != std::string::npos; };
+        auto modules = slices::all_modules();
+        std::erase_if(modules, [&](const std::string& name) { return !has(name) && !has("all"); });
+        slices::set_enabled(slices::with_required(modules));
+    }
+};
+
+} // namespace
+
+CATCH_REGISTER_LISTENER(module_selector)
+
+int run_catch_session(int argc, char** argv, const char* module_tags)
+{
+    tags_of_program = module_tags;
     if (std::getenv("TEST_LOG") == nullptr)
         log::set_sink([](std::string_view) {});
 
@@ -30,6 +55,7 @@ int run_catch_session(int argc, char** argv)
     if (runs_tests)
         std::cout << "PostgreSQL: " << describe_server("TEST_DATABASE_URL")
                   << ", RabbitMQ: " << describe_server("TEST_AMQP_URL") << std::endl;
+    const database::reuse reusing;
     return session.run();
 }
 

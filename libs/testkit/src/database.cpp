@@ -6,6 +6,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/slices/extension_views.hpp"
+#include "initial_state.hpp"
 #include "servers.hpp"
 
 #include <fmt/format.h>
@@ -13,13 +14,15 @@
 #include <cstdio>
 #include <map>
 #include <mutex>
+#include <optional>
 
 namespace coursegate::testkit {
 
 namespace {
 
 constexpr const char* template_prefix = "coursegate_template_";
-constexpr std::size_t templates_kept = 16; // each set of modules has its own
+constexpr std::size_t templates_kept = 32; // each set of modules and each test_schema has its own
+constexpr std::size_t max_spare_databases = 3;
 
 // "cgtestkt" as a number: one program at a time makes templates on a server.
 constexpr db::statement take_advisory_lock{"testkit.lock", "select pg_advisory_lock(7162821711433591668)"};
@@ -92,22 +95,26 @@ void exec_on_server(const std::string& sql)
     }
 }
 
-void migrate_template_database(const std::string& url)
+void fill_template_database(const std::string& url, const test_schema& schema)
 {
     db::session owner(superuser_settings(url));
+    if (!schema.sql.empty()) {
+        owner.execute_plain(schema.sql);
+        return;
+    }
     db::migrate(owner, slices::migrations());
     slices::rebuild_extension_views(owner);
     slices::apply_roles(owner, test_roles());
 }
 
 // An unfinished template has another name, so after a crash in here the next program removes it.
-void create_template_database(db::session& server, const std::string& url, const std::string& wanted)
+void create_template_database(db::session& server, const std::string& url, const std::string& wanted, const std::string& source, const test_schema& schema)
 {
     const std::string unfinished = wanted + "_new";
     server.execute_plain("drop database if exists " + unfinished + " with (force)");
     // In the locale C only ASCII letters have a case, so a query that relies on the locale fails its test.
-    server.execute_plain("create database " + unfinished + " template template0 encoding 'UTF8' locale 'C'");
-    migrate_template_database(with_database(url, unfinished));
+    server.execute_plain("create database " + unfinished + " template " + source + " strategy file_copy encoding 'UTF8' locale 'C'");
+    fill_template_database(with_database(url, unfinished), schema);
     // The first connection after a schema change writes the cache file that later connections start from;
     // clones inherit the file.
     db::session(superuser_settings(with_database(url, unfinished))).execute_plain("select");
@@ -135,20 +142,27 @@ bool database_exists(db::session& server, const std::string& database)
         [&](db::transaction& tx) { return db::get<bool>(tx.exec(find_database, database)[0], "there"); });
 }
 
-// The name of the template with the current migrations; creates the template if this server has none.
-std::string migrated_template(db::session& server, const std::string& url)
+std::string template_name(const test_schema& schema)
 {
     thread_local std::map<slices::module_set, std::string> names;
-    auto& wanted = names[slices::enabled_modules()];
-    if (wanted.empty())
-        wanted = template_prefix + hash_of_migrations();
+    auto& name = names[slices::enabled_modules()];
+    if (name.empty())
+        name = template_prefix + hash_of_migrations();
+    return schema.sql.empty() ? name : name + '_' + base::to_hex(base::sha256(schema.sql)).substr(0, 8);
+}
+
+// The name of the template with the current migrations; creates the template if this server has none.
+std::string migrated_template(db::session& server, const std::string& url, const test_schema& schema)
+{
+    auto wanted = template_name(schema);
     if (database_exists(server, wanted))
         return wanted;
+    const auto source = schema.sql.empty() ? "template0" : migrated_template(server, url, {});
     // The lock belongs to this program's own session, so it ends with the program at the latest.
     server.transact([](db::transaction& tx) { tx.exec(take_advisory_lock); });
     try {
         if (!database_exists(server, wanted))
-            create_template_database(server, url, wanted);
+            create_template_database(server, url, wanted, source, schema);
     }
     catch (...) {
         server.transact([](db::transaction& tx) { tx.exec(release_advisory_lock); });
@@ -162,7 +176,8 @@ std::string migrated_template(db::session& server, const std::string& url)
 
 struct database::impl
 {
-    explicit impl(bool migrated) : base_url(require_env("TEST_DATABASE_URL"))
+    // Without `schema`, the database is empty.
+    explicit impl(const std::optional<test_schema>& schema) : base_url(require_env("TEST_DATABASE_URL"))
     {
         name = "test_" + base::to_hex(base::random_bytes(8));
         for (int tries = 1;; ++tries)
@@ -170,7 +185,7 @@ struct database::impl
                 // Copying files is a third of the work of writing each page to the log.
                 exec_on_server(
                     "create database " + name + " strategy file_copy" +
-                    (migrated ? " template " + migrated_template(cached_session(), base_url) : ""));
+                    (schema ? " template " + migrated_template(cached_session(), base_url, *schema) : ""));
                 break;
             }
             catch (const pqxx::sql_error&) {
@@ -178,7 +193,7 @@ struct database::impl
                 if (tries == 3)
                     throw;
             }
-        if (migrated) // rights on a database are not cloned with it
+        if (schema) // rights on a database are not cloned with it
         {
             std::string sql = "revoke all on database " + name + " from public";
             for (const auto& s : slices::enabled_slices())
@@ -186,6 +201,10 @@ struct database::impl
             cached_session().transact([&](db::transaction& tx) { tx.exec_script(sql); });
         }
         owner = std::make_unique<db::session>(superuser_settings(with_database(base_url, name)));
+        if (schema && is_reusing) {
+            copy_of = template_name(*schema);
+            initial.emplace(*owner);
+        }
     }
 
     ~impl()
@@ -199,14 +218,61 @@ struct database::impl
         }
     }
 
+    static std::unique_ptr<impl> take_spare_or_create(const test_schema& schema)
+    {
+        std::unique_lock lock(spares_mutex);
+        const auto found = std::ranges::find(spares, template_name(schema), &impl::copy_of);
+        if (found == spares.end()) {
+            lock.unlock();
+            return std::make_unique<impl>(schema);
+        }
+        auto spare = std::move(*found);
+        spares.erase(found);
+        return spare;
+    }
+
+    static inline bool is_reusing = false;
+    static inline std::mutex spares_mutex;
+    static inline std::vector<std::unique_ptr<impl>> spares; // the oldest first
+
     std::string base_url;
     std::string name;
+    std::string copy_of;
     std::unique_ptr<db::session> owner;
+    std::optional<initial_state> initial;
 };
 
-database::database(bool migrated) : impl_(std::make_unique<impl>(migrated)) {}
+database::reuse::reuse()
+{
+    impl::is_reusing = true;
+}
 
-database::~database() = default;
+database::reuse::~reuse()
+{
+    impl::is_reusing = false;
+    impl::spares.clear();
+}
+
+database::database(bool migrated)
+    : impl_(migrated ? impl::take_spare_or_create({}) : std::make_unique<impl>(std::nullopt))
+{}
+
+database::database(const test_schema& schema) : impl_(impl::take_spare_or_create(schema)) {}
+
+database::~database()
+{
+    try {
+        if (!impl::is_reusing || !impl_->initial || !impl_->initial->restore(*impl_->owner))
+            return;
+        const std::lock_guard lock(impl::spares_mutex);
+        if (impl::spares.size() == max_spare_databases)
+            impl::spares.erase(impl::spares.begin());
+        impl::spares.push_back(std::move(impl_));
+    }
+    catch (const std::exception& e) {
+        std::fprintf(stderr, "testkit: a database is dropped instead of reused: %s\n", e.what());
+    }
+}
 
 std::string database::url() const
 {

@@ -37,14 +37,16 @@ public:
         return fulfilment_.transact(body);
     }
 
-    explicit homework_fixture(int max_attempts = 3)
+    // Stands in for billing's view.
+    static constexpr auto test_goods_sql = R"(
+    create table billing.test_goods as select * from billing.v_bought_goods;
+    create or replace view billing.v_bought_goods as select * from billing.test_goods;
+    grant select on billing.v_bought_goods to coursegate_fulfilment)";
+
+    explicit homework_fixture(int max_attempts = 3) : database(testkit::test_schema{test_goods_sql})
     {
         sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
-            " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n;"
-            // Stands in for billing's view.
-            "create table billing.test_goods as select * from billing.v_bought_goods;"
-            "create or replace view billing.v_bought_goods as select * from billing.test_goods;"
-            "grant select on billing.v_bought_goods to coursegate_fulfilment");
+            " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n");
         reviews.package_id = base::new_uuid();
         reviews.course_id = 5;
         reviews.title = "Reviews";

@@ -24,7 +24,13 @@ struct student : site::visitor
 class school : public testkit::database
 {
 public:
-    school()
+    // Stands in for billing's view.
+    static constexpr auto test_goods_sql = R"(
+    create table billing.test_goods as select * from billing.v_bought_goods;
+    alter table billing.test_goods alter quantity set default 1, alter returned set default 0;
+    create or replace view billing.v_bought_goods as select * from billing.test_goods)";
+
+    school() : database(testkit::test_schema{test_goods_sql})
     {
         sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n;"
@@ -32,11 +38,7 @@ public:
             " select n, m, m, 'Module ' || m from unnest('{5,6}'::int[]) n, generate_series(1, 2) m;"
             "insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,"
             " gradable_steps, first_seen_at) select n, n * 10 + l, (l + 1) / 2, l, 'Lesson ' || l, 1, (l < 4)::int,"
-            " now() from unnest('{5,6}'::int[]) n, generate_series(1, 4) l;"
-            // What billing would say.
-            "create table billing.test_goods as select * from billing.v_bought_goods;"
-            "alter table billing.test_goods alter quantity set default 1, alter returned set default 0;"
-            "create or replace view billing.v_bought_goods as select * from billing.test_goods");
+            " now() from unnest('{5,6}'::int[]) n, generate_series(1, 4) l");
         clara = add_student("Clara", "Author");
         clara.roles = {"author"};
         clara.authors_of = {5};

@@ -106,6 +106,25 @@ do $$ declare v record; begin
 end $$;
 )";
 
+// Admins need a second factor, for each session and for the bot in their name. Here everybody has just shown one,
+// but in the tests that are about it (disable_auto_second_factor).
+constexpr const char* pass_second_factors_sql = R"(
+    create function public.show_factor() returns trigger language plpgsql as
+        $$ begin new.factor_at = now(); return new; end $$;
+    create function public.open_bot() returns trigger language plpgsql as $$ begin
+        insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)
+            values (new.user_id, '', now(), 'infinity') on conflict do nothing;
+        return null; end $$;
+    create trigger show_factor before insert on accounts.sessions for each row execute function public.show_factor();
+    create trigger open_bot after insert on accounts.user_roles for each row when (new.role = 'admin')
+        execute function public.open_bot();)";
+
+testkit::test_schema gateway_test_schema(bool play_others)
+{
+    const auto other_slices = play_others ? std::string(fixture_views_sql) + read_fixture_tables_sql : "";
+    return {pass_second_factors_sql + other_slices};
+}
+
 db::settings with_db_limits(db::settings s)
 {
     s.connections = 3;
@@ -186,8 +205,8 @@ std::string reply::error_summary() const
 
 struct running_gateway::impl
 {
-    explicit impl(std::optional<course_settings> environment)
-        : keys(test_keys()), db(loop.get_executor(), with_db_limits(database.settings_as("web-gateway"))),
+    impl(std::optional<course_settings> environment, bool play_others)
+        : database(gateway_test_schema(play_others)), keys(test_keys()), db(loop.get_executor(), with_db_limits(database.settings_as("web-gateway"))),
           listener(loop.get_executor(), database.settings_as("web-gateway")), feed(loop.get_executor(), db),
           from_environment(db, keys, environment),
           parts(loop.get_executor(), db, keys, feed, base::secret(token), std::move(environment)),
@@ -197,24 +216,6 @@ struct running_gateway::impl
     {
         parts.shared.daemons.push_back({"telegram-bot", base::secret(token_of_bot)});
     }
-
-    // Admins need a second factor, for each session and for the bot in their name. Here everybody has just shown one,
-    // but in the tests that are about it (disable_auto_second_factor).
-    void pass_second_factors()
-    {
-        database.sql(R"(
-    create function public.show_factor() returns trigger language plpgsql as
-        $$ begin new.factor_at = now(); return new; end $$;
-    create function public.open_bot() returns trigger language plpgsql as $$ begin
-        insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until)
-            values (new.user_id, '', now(), 'infinity') on conflict do nothing;
-        return null; end $$;
-    create trigger show_factor before insert on accounts.sessions for each row execute function public.show_factor();
-    create trigger open_bot after insert on accounts.user_roles for each row when (new.role = 'admin')
-        execute function public.open_bot())");
-    }
-
-    void stub_other_slices() { database.sql(std::string(fixture_views_sql) + read_fixture_tables_sql); }
 
     async::task<reply> send_request(
         std::string method, std::string target, std::string body, header_list headers, bool with_token)
@@ -309,11 +310,8 @@ void running_gateway::set_api_rate_limit(int per_minute)
 }
 
 running_gateway::running_gateway(std::optional<course_settings> environment, bool play_others)
-    : impl_(std::make_unique<impl>(std::move(environment)))
+    : impl_(std::make_unique<impl>(std::move(environment), play_others))
 {
-    impl_->pass_second_factors();
-    if (play_others)
-        impl_->stub_other_slices();
     impl_->listener.on_notification(std::string(feed_channel), [this] { impl_->feed.wake(); });
     impl_->listener.on_notification(
         std::string(session_channel), [this] { impl_->updater.recheck_sessions(); });

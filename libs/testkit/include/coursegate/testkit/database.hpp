@@ -1,5 +1,4 @@
-// A fresh database per test, cloned from a migrated template (about 70 ms). Dropped when the object is
-// destroyed.
+// A database for one test: a copy of a migrated template, or an earlier test's copy in its initial state.
 //
 // TEST_DATABASE_URL names a superuser on a private server (tests/run and deploy/local/up set it); without it
 // the test program exits with 77, which CTest shows as skipped (tests/run always sets it).
@@ -13,11 +12,27 @@
 
 namespace coursegate::testkit {
 
+// Tables, views and triggers that a fixture adds to the migrated schema. They become part of the template,
+// because a database in which a test has changed a definition cannot be reused.
+struct test_schema
+{
+    std::string sql;
+};
+
 class database
 {
 public:
+    // While this object lives, databases are reused. Otherwise each is dropped with its own object.
+    struct reuse
+    {
+        reuse();
+        ~reuse();
+        reuse(const reuse&) = delete;
+    };
+
     // `migrated`: with the schemas and the roles of slices::enabled() (password "test"); false: empty.
     explicit database(bool migrated = true);
+    explicit database(const test_schema& schema);
     ~database();
     database(const database&) = delete;
 
