@@ -11,7 +11,7 @@ from support.crash_points import CrashRun, run_crash_points
 from support.gifts import SETTINGS, GiftScenario
 from support.world import Failed
 
-pytestmark = pytest.mark.timeout(75 * 60)
+pytestmark = [pytest.mark.timeout(75 * 60), pytest.mark.modules("rewards")]
 
 
 class GiftCrashRun(CrashRun):

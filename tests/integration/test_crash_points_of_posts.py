@@ -12,7 +12,7 @@ from support.scheduled_posts import count_missed_and_duplicated, schedule_posts,
 from support.publisher import posting_school
 from support.world import eventually
 
-pytestmark = pytest.mark.timeout(75 * 60)
+pytestmark = [pytest.mark.timeout(75 * 60), pytest.mark.modules("publisher")]
 
 
 class PostCrashRun(CrashRun):

@@ -10,7 +10,7 @@ from support.crash_points import CrashRun, run_crash_points
 from support.purchases import PurchaseScenario
 from support.world import free_port
 
-pytestmark = pytest.mark.timeout(75 * 60)
+pytestmark = [pytest.mark.timeout(75 * 60), pytest.mark.modules("billing")]
 
 
 class PurchaseCrashRun(CrashRun):

@@ -15,7 +15,7 @@ from support.tickets import assert_tickets_match_orders, return_ticket, create_t
 from support.world import eventually
 from visitor import Refused
 
-pytestmark = pytest.mark.timeout(75 * 60)
+pytestmark = [pytest.mark.timeout(75 * 60), pytest.mark.modules("box-office")]
 
 
 class TicketCrashRun(CrashRun):

@@ -87,7 +87,7 @@ TEST_CASE("a daemon's events go by its outbox to its handler, and it stops in th
     CHECK(journal.back() == "work stops"); // the consumer has stopped by then
 }
 
-TEST_CASE("accounts are merged and erased even if their event was lost")
+TEST_CASE("accounts are merged and erased even if their event was lost", "[with-guest-list]")
 {
     const auto& slice = slices::find("guest-list");
     testkit::database data;

@@ -350,7 +350,8 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
     CHECK(s.query_value("select count(*) from billing.refund_requests where reason <> ''") == "0");
 }
 
-TEST_CASE("a used attempt has no refund button, and a declined request notifies its buyer once", "[buyer]")
+TEST_CASE("a used attempt has no refund button, and a declined request notifies its buyer once",
+    "[buyer][with-fulfilment]")
 {
     storefront_fixture s;
     const auto to = s.submit_checkout(s.get_page("/shop?course=5"));

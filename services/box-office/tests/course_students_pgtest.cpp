@@ -5,7 +5,8 @@
 
 namespace coursegate::box_office::tests {
 
-TEST_CASE("an event for students admits the enrolled, buyers and guests while they have access", "[shows]")
+TEST_CASE("an event for students admits the enrolled, buyers and guests while they have access",
+    "[shows][with-guest-list]")
 {
     school s;
     const auto page = "/events/" + base::to_string(s.add_show("audience = 'course', is_live = true").show_id);

@@ -175,7 +175,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[door]")
             scan("14 09:00"), "()", "(14)"}});
 }
 
-TEST_CASE("what was used to watch cannot be returned", "[tickets]")
+TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
 {
     school s;
     s.add_show("is_live = true");

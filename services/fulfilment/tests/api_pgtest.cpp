@@ -227,7 +227,8 @@ TEST_CASE("only listing tasks in the legacy API never makes a task a dead letter
     CHECK(w.query_value("select state || tries from fulfilment.tasks") == "waiting0");
 }
 
-TEST_CASE("a package can't take the id of another slice's item, even of one that is not sold yet")
+TEST_CASE(
+    "a package can't take the id of another slice's item, even of one that is not sold yet", "[with-rewards]")
 {
     api_fixture w;
     w.sql(

@@ -89,7 +89,7 @@ public:
 } // namespace
 
 // Moodle's customcert issued to everybody who was enrolled, teachers included (its issue 672).
-TEST_CASE("enabling a design issues certificates to past graduates, as forecast", "[issuing]")
+TEST_CASE("enabling a design issues certificates to past graduates, as forecast", "[issuing][with-monitor]")
 {
     issuing_fixture s;
     const auto id = s.add_design("is_on = false, since = null");

@@ -109,7 +109,7 @@ struct webinar_fixture : staff_fixture
 
 } // namespace
 
-TEST_CASE("filters combine, and an offer is emailed only with this seller's consent")
+TEST_CASE("filters combine, and an offer is emailed only with this seller's consent", "[with-all]")
 {
     webinar_fixture w;
     w.run_scenario([&]() -> async::task<void> {
@@ -144,7 +144,8 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
       '{5, 5, 5, 5, 5}', '{5}', null, false, '{}', true))") == 0);
 }
 
-TEST_CASE("each filter needs its own right, also when it is negated, and a rival author has none")
+TEST_CASE(
+    "each filter needs its own right, also when it is negated, and a rival author has none", "[with-all]")
 {
     using site::audience_use;
     using site::right;
@@ -202,7 +203,8 @@ TEST_CASE("each filter needs its own right, also when it is negated, and a rival
 }
 
 TEST_CASE("a scheduled message goes to those who match when it is due, unless it is cancelled or its writer "
-          "has lost a right")
+          "has lost a right",
+    "[with-all]")
 {
     webinar_fixture w;
     const auto member = w.add_member({site::right::students, site::right::sales});
@@ -248,7 +250,8 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
 }
 
 TEST_CASE(
-    "a message that waits for quiet hours to end is not sent to somebody who has unsubscribed meanwhile")
+    "a message that waits for quiet hours to end is not sent to somebody who has unsubscribed meanwhile",
+    "[with-all]")
 {
     webinar_fixture w;
     w.add_students(1000, 1002);
@@ -272,7 +275,7 @@ TEST_CASE(
           "1000 waiting, 1001 dropped");
 }
 
-TEST_CASE("an audience is read strictly, and keeps its older names")
+TEST_CASE("an audience is read strictly, and keeps its older names", "[with-all]")
 {
     for (const auto* name :
         {"everybody", "stuck", "quiet_7", "passed_501", "unpassed_501", "stuck,-passed:501"})

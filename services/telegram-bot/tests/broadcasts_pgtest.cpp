@@ -294,7 +294,8 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
     });
 }
 
-TEST_CASE("a guest is a student, but is reached in Telegram only after accepting the course")
+TEST_CASE(
+    "a guest is a student, but is reached in Telegram only after accepting the course", "[with-guest-list]")
 {
     staff_fixture w;
     w.add_students(1000, 1003);

@@ -73,7 +73,7 @@ TEST_CASE("without modules a channel admits students, and offers help to unlinke
 }
 
 TEST_CASE("omitting billing from MODULES neither removes a buyer nor admits a student who has not paid",
-    "[modules]")
+    "[modules][with-billing]")
 {
     student_fixture s;
     add_course_channel(s);

@@ -102,7 +102,8 @@ struct gift_fixture : sandbox_fixture
 
 } // namespace
 
-TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the list of transactions", "[gifts]")
+TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the list of transactions",
+    "[gifts][with-rewards]")
 {
     gift_fixture s;
     const auto plain = s.make_gift_request(ann), lost = s.make_gift_request(ann),
@@ -177,7 +178,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
               "select count(*) from telegram.gift_calls where chat_id = 7000000002 or message <> ''") == 0);
 }
 
-TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts]")
+TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][with-rewards]")
 {
     gift_fixture s;
     s.add_to_catalog(

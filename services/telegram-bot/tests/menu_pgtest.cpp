@@ -20,7 +20,7 @@ std::vector<std::string> numbered_titles(const std::string& name, int n)
 
 } // namespace
 
-TEST_CASE("/start shows the student's name, progress and next lesson", "[telegram]")
+TEST_CASE("/start shows the student's name, progress and next lesson", "[telegram][with-all]")
 {
     const std::map<std::string, std::string> wanted{
         {"en", "👋 Hello, Anna &lt;3!\n"
@@ -83,7 +83,7 @@ TEST_CASE("Home begins with what is next, and Library lists what the person has"
     CHECK_THAT(render_as_text(s.press_button("home")), Contains(exam) && !Contains("Stepik"));
 }
 
-TEST_CASE("the commands begin with the tabs, and a newcomer is offered the catalog", "[telegram]")
+TEST_CASE("the commands begin with the tabs, and a newcomer is offered the catalog", "[telegram][with-all]")
 {
     student_fixture s;
     CHECK_THAT(render_as_text(s.run_command(show_help)),
@@ -129,7 +129,7 @@ TEST_CASE("a module shows each lesson with its icon, and a lesson shows the next
     CHECK_THAT(render_as_text(s.press_button("lesson_5_502")), Contains("[🔄 Refresh](lesson_5_502)"));
 }
 
-TEST_CASE("the menu counts watched lessons for a student without Stepik", "[telegram]")
+TEST_CASE("the menu counts watched lessons for a student without Stepik", "[telegram][with-guest-list]")
 {
     student_fixture s;
     s.sql(R"(
@@ -438,7 +438,7 @@ TEST_CASE("eight digits from an unlinked user count as the verification code, ev
     CHECK(handler_for(*s.ctx, annas) == search_lessons);
 }
 
-TEST_CASE("/help names every command", "[telegram]")
+TEST_CASE("/help names every command", "[telegram][with-all]")
 {
     student_fixture s;
     const auto text = render_as_text(s.run_command(show_help));

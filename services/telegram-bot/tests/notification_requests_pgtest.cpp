@@ -90,7 +90,7 @@ std::string decode_email_body(const std::string& email)
 
 } // namespace
 
-TEST_CASE("a notification requested twice is sent once")
+TEST_CASE("a notification requested twice is sent once", "[with-all]")
 {
     request_fixture d;
     d.request_notification(d.make_event());
@@ -115,7 +115,7 @@ TEST_CASE("a notification requested twice is sent once")
         "-{"); // the sent text is erased
 }
 
-TEST_CASE("erasure leaves nothing in a notification to another reader, at any stage")
+TEST_CASE("erasure leaves nothing in a notification to another reader, at any stage", "[with-all]")
 {
     request_fixture d;
     const auto boris = d.add_student(901);
@@ -146,7 +146,7 @@ TEST_CASE("erasure leaves nothing in a notification to another reader, at any st
     CHECK(d.count_rows("telegram.messages where state = 'waiting'") == 1);
 }
 
-TEST_CASE("a QR code is never stored in a readable form")
+TEST_CASE("a QR code is never stored in a readable form", "[with-all]")
 {
     request_fixture d;
     const base::keyring keys{base::secret(std::string(44, 'A'))};
@@ -160,7 +160,7 @@ TEST_CASE("a QR code is never stored in a readable form")
     CHECK(d.count_copies_of("/T/0123") == 0);
 }
 
-TEST_CASE("attachments are bounded, stay encrypted, and are deleted however the email ends")
+TEST_CASE("attachments are bounded, stay encrypted, and are deleted however the email ends", "[with-all]")
 {
     request_fixture d;
     const base::keyring keys{base::secret(std::string(44, 'A'))};
@@ -204,7 +204,7 @@ TEST_CASE("attachments are bounded, stay encrypted, and are deleted however the 
     CHECK(d.count_copies_of(file) == 0);
 }
 
-TEST_CASE("the confirmation email for a channel has the amount, and says how to join")
+TEST_CASE("the confirmation email for a channel has the amount, and says how to join", "[with-all]")
 {
     request_fixture d;
     const mail_server server;
@@ -224,7 +224,7 @@ TEST_CASE("the confirmation email for a channel has the amount, and says how to 
             Catch::Contains("\n\nJoin channel:\nhttps://example.org/channels\n\n-- \nCoursegate\n"));
 }
 
-TEST_CASE("a page that exists in the Mini App opens there")
+TEST_CASE("a page that exists in the Mini App opens there", "[with-all]")
 {
     request_fixture d;
     d.ctx.app_pages = {"/tickets/{id}"};
@@ -237,7 +237,8 @@ TEST_CASE("a page that exists in the Mini App opens there")
         "https://example.org/app/tickets/7?from=notice");
 }
 
-TEST_CASE("without Telegram a notification is emailed in the recipient's language and time zone")
+TEST_CASE(
+    "without Telegram a notification is emailed in the recipient's language and time zone", "[with-all]")
 {
     request_fixture d;
     const mail_server server;
@@ -274,7 +275,7 @@ TEST_CASE("without Telegram a notification is emailed in the recipient's languag
         Catch::Contains("\n\n" + prevent_autolinks(text) + "https://example.org/admin/webhooks/1\n\n-- \n"));
 }
 
-TEST_CASE("a count selects the plural form")
+TEST_CASE("a count selects the plural form", "[with-all]")
 {
     request_fixture d;
     d.sql("update accounts.users set locale = 'ru'");
@@ -287,7 +288,7 @@ TEST_CASE("a count selects the plural form")
     CHECK(d.deliver_event(n) == "values.n: must be an integer");
 }
 
-TEST_CASE("a notification rejected by Telegram is emailed once")
+TEST_CASE("a notification rejected by Telegram is emailed once", "[with-all]")
 {
     request_fixture d;
     d.request_notification(d.make_event());
@@ -298,7 +299,7 @@ TEST_CASE("a notification rejected by Telegram is emailed once")
     CHECK(d.query_value("select subject from telegram.mail_queue") == heading);
 }
 
-TEST_CASE("a notification waits for the end of quiet hours unless it is urgent")
+TEST_CASE("a notification waits for the end of quiet hours unless it is urgent", "[with-all]")
 {
     request_fixture d;
     d.start_quiet_hours();
@@ -318,7 +319,7 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent")
           "notification expired");
 }
 
-TEST_CASE("an expired notification is sent neither by Telegram nor by email")
+TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[with-all]")
 {
     request_fixture d;
     auto n = d.make_event();
@@ -350,7 +351,7 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email")
     CHECK(d.count_rows("telegram.notices where channel = 'email' and state = 'failed'") == 1);
 }
 
-TEST_CASE("a user who disabled notifications gets only urgent ones")
+TEST_CASE("a user who disabled notifications gets only urgent ones", "[with-all]")
 {
     request_fixture d;
     d.sql("update accounts.users set notice_telegram = false, notice_email = false");
@@ -369,7 +370,7 @@ TEST_CASE("a user who disabled notifications gets only urgent ones")
     CHECK(server.emails()[0].find("/profile") == std::string::npos); // nothing there switches it off
 }
 
-TEST_CASE("a topic that is off silences both channels, and nothing silences a receipt")
+TEST_CASE("a topic that is off silences both channels, and nothing silences a receipt", "[with-all]")
 {
     request_fixture d;
     if (GENERATE(false, true))
@@ -389,7 +390,7 @@ TEST_CASE("a topic that is off silences both channels, and nothing silences a re
     CHECK(count_after("purchases") == 2);
 }
 
-TEST_CASE("a notification gives the venue's time, and a date even for today")
+TEST_CASE("a notification gives the venue's time, and a date even for today", "[with-all]")
 {
     request_fixture d;
     d.sql("update accounts.users set time_zone = 'Asia/Novosibirsk'");
@@ -401,7 +402,7 @@ TEST_CASE("a notification gives the venue's time, and a date even for today")
     CHECK_THAT(d.last_message(), Catch::EndsWith("(Moscow, UTC+3).") && !Catch::Contains("today"));
 }
 
-TEST_CASE("an invalid notification becomes a dead letter that names the field")
+TEST_CASE("an invalid notification becomes a dead letter that names the field", "[with-all]")
 {
     request_fixture d;
     auto n = d.make_event();
@@ -422,7 +423,7 @@ TEST_CASE("an invalid notification becomes a dead letter that names the field")
     CHECK(d.count_rows("telegram.wanted_notices") == 0);
 }
 
-TEST_CASE("a deleted account gets no notification, and its data is erased")
+TEST_CASE("a deleted account gets no notification, and its data is erased", "[with-all]")
 {
     request_fixture d;
     d.start_quiet_hours();
@@ -435,7 +436,7 @@ TEST_CASE("a deleted account gets no notification, and its data is erased")
     CHECK(d.count_rows("telegram.wanted_notices") == 0);
 }
 
-TEST_CASE("messages of a bot that is no longer configured are dropped after three days")
+TEST_CASE("messages of a bot that is no longer configured are dropped after three days", "[with-all]")
 {
     request_fixture d;
     d.sql(
@@ -453,7 +454,8 @@ TEST_CASE("messages of a bot that is no longer configured are dropped after thre
           "gone dropped, kept waiting");
 }
 
-TEST_CASE("notifications that an author causes for non-students have a daily limit and can be blocked")
+TEST_CASE("notifications that an author causes for non-students have a daily limit and can be blocked",
+    "[with-all]")
 {
     request_fixture d;
     const std::string kind = GENERATE("offer", "opening", "closing");
@@ -505,7 +507,7 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
     CHECK(d.count_messages() == sent + 1);
 }
 
-TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by default")
+TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by default", "[with-all]")
 {
     request_fixture d;
     const auto author = base::to_string(d.add_student(901));
@@ -551,7 +553,7 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     CHECK(arrives(events::sender::school()));
 }
 
-TEST_CASE("a guest gets a ticket to a second event, but no second invitation")
+TEST_CASE("a guest gets a ticket to a second event, but no second invitation", "[with-all]")
 {
     request_fixture d;
     const auto arrives = [&](const std::string& fact) {
@@ -565,7 +567,7 @@ TEST_CASE("a guest gets a ticket to a second event, but no second invitation")
     CHECK_FALSE(arrives("invitation"));
 }
 
-TEST_CASE("a guest hears of a cancellation although the sender has reached the daily limit")
+TEST_CASE("a guest hears of a cancellation although the sender has reached the daily limit", "[with-all]")
 {
     request_fixture d;
     const auto author = base::to_string(d.add_student(901));
@@ -598,7 +600,7 @@ TEST_CASE("a guest hears of a cancellation although the sender has reached the d
     CHECK(count_delivered(events::sender::course_update(5, false), "/cancelled") == cancellations);
 }
 
-TEST_CASE("the email of an invitation has the link that blocks its sender")
+TEST_CASE("the email of an invitation has the link that blocks its sender", "[with-all]")
 {
     request_fixture d;
     d.sql("update accounts.users set telegram_id = null");
@@ -615,7 +617,7 @@ TEST_CASE("the email of an invitation has the link that blocks its sender")
         server.emails().at(0), Catch::Contains("List-Unsubscribe: <https://example.org/block-sender?token="));
 }
 
-TEST_CASE("an author's students are notified of gifts beyond the daily limit")
+TEST_CASE("an author's students are notified of gifts beyond the daily limit", "[with-all]")
 {
     request_fixture d;
     const auto bob = base::to_string(d.add_student(901));
@@ -646,7 +648,7 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit")
 }
 
 TEST_CASE("a support reply goes to the chat of the question regardless of settings, and silently at night",
-    "[help]")
+    "[help][with-all]")
 {
     request_fixture d;
     d.sql(R"(

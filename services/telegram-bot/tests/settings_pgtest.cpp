@@ -44,7 +44,7 @@ TEST_CASE("an unlinked user's language is kept here", "[telegram]")
     CHECK(s.calls.empty());
 }
 
-TEST_CASE("/notify shows and changes the notification settings", "[telegram]")
+TEST_CASE("/notify shows and changes the notification settings", "[telegram][with-all]")
 {
     student_fixture s;
     s.responses.push_back(account_response(

@@ -29,7 +29,7 @@ void seed_star_shop(student_fixture& s)
 
 } // namespace
 
-TEST_CASE("a new user is greeted with the offers, also after opening the Mini App", "[telegram]")
+TEST_CASE("a new user is greeted with the offers, also after opening the Mini App", "[telegram][with-all]")
 {
     student_fixture s;
     seed_star_shop(s);
@@ -62,7 +62,8 @@ TEST_CASE("a new user is greeted with the offers, also after opening the Mini Ap
     CHECK_THAT(render_as_text(s.press_button("courses", s.make_update(4711))), !Contains("⭐"));
 }
 
-TEST_CASE("/paysupport names the order and its seller, to the buyer and the payer alone", "[telegram]")
+TEST_CASE("/paysupport names the order and its seller, to the buyer and the payer alone",
+    "[telegram][with-billing]")
 {
     student_fixture s;
     seed_star_shop(s);
@@ -92,7 +93,8 @@ TEST_CASE("/paysupport names the order and its seller, to the buyer and the paye
         render_as_text(s.run_command(show_payment_support, std::move(in_group))), !Contains("Order #"));
 }
 
-TEST_CASE("a person who has linked Telegram on the site is greeted once, with a video", "[telegram]")
+TEST_CASE(
+    "a person who has linked Telegram on the site is greeted once, with a video", "[telegram][with-billing]")
 {
     student_fixture s;
     s.ctx->bots = {s.main};

@@ -70,7 +70,7 @@ struct payment_fixture : sandbox_fixture
 
 } // namespace
 
-TEST_CASE("only the buyer may pay, once, before expiry and at the right price")
+TEST_CASE("only the buyer may pay, once, before expiry and at the right price", "[with-billing]")
 {
     payment_fixture t;
     auto& bot = t.add_instance();
@@ -111,7 +111,7 @@ TEST_CASE("only the buyer may pay, once, before expiry and at the right price")
     });
 }
 
-TEST_CASE("a missed payment is found in Telegram's transactions and refunded once")
+TEST_CASE("a missed payment is found in Telegram's transactions and refunded once", "[with-billing]")
 {
     payment_fixture t;
     auto& bot = t.add_instance();
@@ -140,8 +140,8 @@ TEST_CASE("a missed payment is found in Telegram's transactions and refunded onc
     });
 }
 
-TEST_CASE(
-    "an instance without billing rejects checkouts, and still records a payment and its refund", "[modules]")
+TEST_CASE("an instance without billing rejects checkouts, and still records a payment and its refund",
+    "[modules][with-billing]")
 {
     payment_fixture t;
     auto& bot = t.add_instance();

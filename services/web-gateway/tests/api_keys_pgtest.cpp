@@ -155,7 +155,7 @@ TEST_CASE("the owner of a key in use is notified once before it expires")
 
 // Every operation of the API, as openapi.yaml has it: with all scopes but its own an admin's key is
 // forbidden, with its own it gets further, and a student's key with all scopes is forbidden whatever it asks.
-TEST_CASE("each operation requires the scope that openapi.yaml names")
+TEST_CASE("each operation requires the scope that openapi.yaml names", "[with-all]")
 {
     api_keys_fixture o;
     o.assign_role(o.boris, R"({"role": "admin"})");

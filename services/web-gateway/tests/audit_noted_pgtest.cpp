@@ -73,7 +73,7 @@ TEST_CASE("a change in another daemon is audited once, with its original time")
                                " from accounts.audit_log a, telegram.outbox o") == "t");
 }
 
-TEST_CASE("a daemon can audit only its own subjects, and the row names it by its broker login")
+TEST_CASE("a daemon can audit only its own subjects, and the row names it by its broker login", "[with-all]")
 {
     testkit::database database;
     boost::asio::io_context loop;

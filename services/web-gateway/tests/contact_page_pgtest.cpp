@@ -122,7 +122,7 @@ std::set<std::string> sections_of(const page_response& page)
 
 } // namespace
 
-TEST_CASE("authors and members read only their own sections of a shared contact", "[contacts]")
+TEST_CASE("authors and members read only their own sections of a shared contact", "[contacts][with-all]")
 {
     contact_fixture c;
     c.add_everything(5);
@@ -180,8 +180,8 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
     CHECK_FALSE(read_only.contains("/notes"));
 }
 
-TEST_CASE(
-    "a person's own action makes a contact, and gives the author no power over the account", "[contacts]")
+TEST_CASE("a person's own action makes a contact, and gives the author no power over the account",
+    "[contacts][with-all]")
 {
     contact_fixture c;
     const auto path = c.page_of(c.nina);
@@ -235,7 +235,7 @@ TEST_CASE(
     CHECK(c.g.database_snapshot() == before);
 }
 
-TEST_CASE("the total paid is net of refunds, for each currency", "[contacts]")
+TEST_CASE("the total paid is net of refunds, for each currency", "[contacts][with-all]")
 {
     contact_fixture c;
     c.add_order(c.nina, 5,
@@ -252,7 +252,7 @@ TEST_CASE("the total paid is net of refunds, for each currency", "[contacts]")
     CHECK_FALSE((page.contains("Stepik ID") || page.contains("View as this student")));
 }
 
-TEST_CASE("notes are audited, exported, merged and erased", "[contacts]")
+TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all]")
 {
     contact_fixture c;
     c.join_channel(c.anna, 6);

@@ -60,7 +60,7 @@ bool is_api_route(const std::string& pattern)
 
 } // namespace
 
-TEST_CASE("a daemon's token allows only the routes that its slice declares")
+TEST_CASE("a daemon's token allows only the routes that its slice declares", "[with-all]")
 {
     daemon_tokens_fixture s;
     const auto all = s.every_route();
@@ -98,7 +98,7 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares")
 
 // All pages share one authentication path, so each is tested with the tokens that act for users and one of the others
 // in rotation.
-TEST_CASE("outside the API a daemon's token is treated as anonymous")
+TEST_CASE("outside the API a daemon's token is treated as anonymous", "[with-all]")
 {
     daemon_tokens_fixture s;
     std::size_t round = 0;
@@ -121,7 +121,7 @@ TEST_CASE("outside the API a daemon's token is treated as anonymous")
     }
 }
 
-TEST_CASE("a daemon acts only for the users that its slice declares")
+TEST_CASE("a daemon acts only for the users that its slice declares", "[with-all]")
 {
     daemon_tokens_fixture s;
     const auto bot = token_of_daemon("telegram-bot");

@@ -211,7 +211,7 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     CHECK(c.dashboard().contains("data-moment=\"m5-51\" data-reached><rect width=\"1\""));
 }
 
-TEST_CASE("after a refund the card says when the access ended, and offers to buy again")
+TEST_CASE("after a refund the card says when the access ended, and offers to buy again", "[with-all]")
 {
     classroom c;
     c.sign_in();

@@ -260,7 +260,7 @@ TEST_CASE("an API client lists failures by cause and retries them")
           "403 forbidden course");
 }
 
-TEST_CASE("an author sees and fixes problems only in their own courses")
+TEST_CASE("an author sees and fixes problems only in their own courses", "[with-all]")
 {
     failed_grants_fixture c;
     c.g.add_course(6);

@@ -189,7 +189,7 @@ TEST_CASE("every page has the school's name, logo and color, with readable contr
     CHECK_FALSE(c.b.get("/dashboard").contains("/school/"));
 }
 
-TEST_CASE("the shop is recommended once something is on sale")
+TEST_CASE("the shop is recommended once something is on sale", "[with-all]")
 {
     classroom c;
     const auto shows = [&] {

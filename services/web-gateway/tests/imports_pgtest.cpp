@@ -215,7 +215,7 @@ TEST_CASE("a started import creates new students once and reports the other rows
 }
 
 TEST_CASE("invitations are sent once, within the daily limit, and not to people who have blocked the sender",
-    "[emails]")
+    "[emails][with-guest-list]")
 {
     imports_fixture o;
     std::string table = "email\n";

@@ -79,7 +79,7 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
           "https://play.boomstream.com/BBBBBBB2?id_recovery=731904652");
 }
 
-TEST_CASE("the lesson page has the lesson list, the next video and the homework")
+TEST_CASE("the lesson page has the lesson list, the next video and the homework", "[with-fulfilment]")
 {
     classroom c;
     c.set_grant(502, "confirmed", "now()");

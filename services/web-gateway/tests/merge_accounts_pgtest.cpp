@@ -74,7 +74,8 @@ TEST_CASE("authors and support restore access for their own students, who are no
     CHECK(s.g.count_rows("accounts.sign_in_links where expires_at > now() + interval '23 hours'") >= 2);
 }
 
-TEST_CASE("inviting an outside user reveals only email and name, and gives no control of the account")
+TEST_CASE(
+    "inviting an outside user reveals only email and name, and gives no control of the account", "[with-all]")
 {
     merge_fixture s;
     const auto path = "/admin/students/" + s.anna;
@@ -99,7 +100,7 @@ TEST_CASE("inviting an outside user reveals only email and name, and gives no co
           403); // what Anna has sent to Felix is not Clara's to read
 }
 
-TEST_CASE("an author can view an invited outside user whose creator is unknown")
+TEST_CASE("an author can view an invited outside user whose creator is unknown", "[with-guest-list]")
 {
     merge_fixture s;
     auto felix = s.signed_in_browser("felix@example.net", "666666666");

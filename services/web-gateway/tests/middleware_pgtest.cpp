@@ -8,7 +8,7 @@ using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace coursegate::web_gateway::tests;
 
-TEST_CASE("/v1 requires the token, and the health check does not")
+TEST_CASE("/v1 requires the token, and the health check does not", "[with-all]")
 {
     running_gateway g;
     for (const auto& operation : testkit::openapi::instance().operations()) {

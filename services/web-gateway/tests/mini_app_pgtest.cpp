@@ -117,7 +117,7 @@ int count_sessions(app_classroom& c)
 
 } // namespace
 
-TEST_CASE("without a bot's token there is no Mini App")
+TEST_CASE("without a bot's token there is no Mini App", "[with-all]")
 {
     running_gateway g;
     browser b(g);

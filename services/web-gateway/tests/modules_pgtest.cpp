@@ -74,7 +74,7 @@ TEST_CASE("without modules, problems reach Today and Health", "[modules]")
         CHECK_THAT(c.b.get(path).text, Catch::Contains("1 video could not be unlocked"));
 }
 
-TEST_CASE("the dashboard links to the next step towards a certificate", "[modules]")
+TEST_CASE("the dashboard links to the next step towards a certificate", "[modules][with-rewards]")
 {
     classroom c;
     c.sign_in();

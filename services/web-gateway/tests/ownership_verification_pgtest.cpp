@@ -150,7 +150,7 @@ const std::string shares_phone = R"("phone": "79061234567", "ask": true)";
 
 } // namespace
 
-TEST_CASE("author-issued credentials stop working once the owner signs in by any method")
+TEST_CASE("author-issued credentials stop working once the owner signs in by any method", "[with-all]")
 {
     two_authors_fixture s;
     const std::string method = GENERATE("phone", "invitation", "stepik", "google", "letter");
@@ -198,7 +198,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     }
 }
 
-TEST_CASE("an author is signed out of an account when its owner verifies any identity in it")
+TEST_CASE("an author is signed out of an account when its owner verifies any identity in it", "[with-all]")
 {
     two_authors_fixture s;
     const auto trap = s.create_student_as("bob", "mine@bob.example", veras_ids);
@@ -231,7 +231,7 @@ TEST_CASE("an author is signed out of an account when its owner verifies any ide
     CHECK(vera.is_signed_in());
 }
 
-TEST_CASE("a session from an author's link ends when the owner buys from another seller")
+TEST_CASE("a session from an author's link ends when the owner buys from another seller", "[with-all]")
 {
     two_authors_fixture s;
     auto vera = s.new_browser();
@@ -249,7 +249,7 @@ TEST_CASE("a session from an author's link ends when the owner buys from another
     CHECK(vera.is_signed_in());
 }
 
-TEST_CASE("verifying a phone merges the unclaimed accounts that have it")
+TEST_CASE("verifying a phone merges the unclaimed accounts that have it", "[with-all]")
 {
     two_authors_fixture s;
     const std::string phone = R"(, "phone": "79061234567")";
@@ -274,7 +274,8 @@ TEST_CASE("verifying a phone merges the unclaimed accounts that have it")
     CHECK(s.g.query_value("select joined_to from accounts.users where id = '" + late + "'") == bobs);
 }
 
-TEST_CASE("an invitation leads into nobody's account, and takes effect when its owner comes to the author")
+TEST_CASE("an invitation leads into nobody's account, and takes effect when its owner comes to the author",
+    "[with-all]")
 {
     two_authors_fixture s;
     auto vera = s.new_browser();
@@ -320,7 +321,7 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
     CHECK(s.session_user_id(alice) == entered);
 }
 
-TEST_CASE("the first verification of an email address accepts its invitations")
+TEST_CASE("the first verification of an email address accepts its invitations", "[with-all]")
 {
     two_authors_fixture s;
     const auto first = s.create_student_as("alice", "vera@example.org");
@@ -332,7 +333,8 @@ TEST_CASE("the first verification of an email address accepts its invitations")
 }
 
 TEST_CASE(
-    "entering an email address first gives an author no permissions over an owner outside their courses")
+    "entering an email address first gives an author no permissions over an owner outside their courses",
+    "[with-all]")
 {
     two_authors_fixture s;
     const auto id = s.create_student_as("bob", "vera@example.org");
@@ -363,7 +365,8 @@ TEST_CASE(
     CHECK(takes_link() == 200);
 }
 
-TEST_CASE("a Stepik id that an author noted gives no power over the account until its owner confirms it")
+TEST_CASE("a Stepik id that an author noted gives no power over the account until its owner confirms it",
+    "[with-all]")
 {
     two_authors_fixture s;
     const auto id = s.create_student_as("bob", "vera@example.org", R"(, "stepik_user_id": 900)");
@@ -386,7 +389,8 @@ TEST_CASE("a Stepik id that an author noted gives no power over the account unti
     has_power(true);
 }
 
-TEST_CASE("an account with another user's email address gives no extra attempts at their password or mailbox")
+TEST_CASE("an account with another user's email address gives no extra attempts at their password or mailbox",
+    "[with-all]")
 {
     two_authors_fixture s;
     const bool is_somebodys = GENERATE(true, false); // the author can't tell
@@ -442,7 +446,8 @@ TEST_CASE("an account with another user's email address gives no extra attempts 
 }
 
 TEST_CASE("a mailbox gets at most ten confirmation emails from all other accounts, without affecting its own "
-          "emails")
+          "emails",
+    "[with-all]")
 {
     two_authors_fixture s;
     for (const std::string name : {"alice", "bob"}) {
@@ -459,7 +464,8 @@ TEST_CASE("a mailbox gets at most ten confirmation emails from all other account
               .status == 303);
 }
 
-TEST_CASE("an author signed in to an account with another user's email address cannot lock out its owner")
+TEST_CASE("an author signed in to an account with another user's email address cannot lock out its owner",
+    "[with-all]")
 {
     two_authors_fixture s;
     const auto trap = s.create_student_as("bob", "vera@example.org");
@@ -476,7 +482,7 @@ TEST_CASE("an author signed in to an account with another user's email address c
     CHECK(s.session_user_id(again) == id);
 }
 
-TEST_CASE("an owner can sign in whether the address is only unverified, verified or disabled")
+TEST_CASE("an owner can sign in whether the address is only unverified, verified or disabled", "[with-all]")
 {
     two_authors_fixture s;
     struct account_case

@@ -139,7 +139,7 @@ TEST_CASE("the data export has all personal data and no secrets")
     CHECK(outsider.get("/profile/data").status == 302);
 }
 
-TEST_CASE("the profile API offers the same actions as the profile pages")
+TEST_CASE("the profile API offers the same actions as the profile pages", "[with-all]")
 {
     classroom c;
     c.sign_in();
@@ -216,7 +216,7 @@ TEST_CASE("the profile API offers the same actions as the profile pages")
     CHECK(c.call_with_key(key, "GET", "/v1/me").error_summary() == "401 unauthorized ");
 }
 
-TEST_CASE("deleting an account erases all personal data")
+TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]")
 {
     classroom c;
     c.sign_in();

@@ -47,7 +47,7 @@ std::string fill_path_params(std::string pattern)
 
 } // namespace
 
-TEST_CASE("every route has a body limit, enforced before authentication")
+TEST_CASE("every route has a body limit, enforced before authentication", "[with-all]")
 {
     running_gateway g;
     browser anonymous(g);

@@ -88,7 +88,7 @@ struct overload_fixture : classroom
 
 } // namespace
 
-TEST_CASE("on every route an anonymous visitor's 5 KB are rejected before they are read")
+TEST_CASE("on every route an anonymous visitor's 5 KB are rejected before they are read", "[with-all]")
 {
     running_gateway g;
     fake_daemon any(g.executor());

@@ -100,7 +100,7 @@ TEST_CASE("the best matches come first, however many worse ones there are")
     CHECK(all.contains("Add a word to narrow the search"));
 }
 
-TEST_CASE("wildcards and other hostile searches are only text")
+TEST_CASE("wildcards and other hostile searches are only text", "[with-all]")
 {
     search_fixture s;
     for (const auto& words : std::vector<std::string>{"%", "_", "a__a", "\\", "'", "ь", "(", "@", "<script>",
@@ -148,7 +148,7 @@ TEST_CASE("every tolerance of a search reaches the index of people")
         const auto plan = session.transact([&](db::transaction& tx) {
             constexpr db::statement explain{"test.explain",
                 "explain select from accounts.users where accounts.search_matches(search_key, $1, $2)",
-                false};
+                db::plan_each_call};
             std::string out;
             for (const auto& row : tx.exec(explain, "Анна Соколова", tolerance))
                 out += row[0].as<std::string>();

@@ -71,7 +71,8 @@ struct sign_up_fixture : site_with_providers
 
 } // namespace
 
-TEST_CASE("an address alone makes an account, claims one or signs in, and the page is the same each time")
+TEST_CASE("an address alone makes an account, claims one or signs in, and the page is the same each time",
+    "[with-all]")
 {
     sign_up_fixture s;
     const auto noted = s.add_account("noted@example.org", "123456789");
@@ -111,7 +112,8 @@ TEST_CASE("an address alone makes an account, claims one or signs in, and the pa
 }
 
 TEST_CASE("a code allows five attempts in ten minutes in one browser, and nobody can invalidate the owner's "
-          "link")
+          "link",
+    "[with-all]")
 {
     sign_up_fixture s;
     auto b = s.new_browser();
@@ -136,7 +138,7 @@ TEST_CASE("a code allows five attempts in ten minutes in one browser, and nobody
     CHECK(phone.is_signed_in());
 }
 
-TEST_CASE("email cannot sign in to an account whose owner used another method")
+TEST_CASE("email cannot sign in to an account whose owner used another method", "[with-all]")
 {
     sign_up_fixture s;
     const auto used = s.add_account("vera@example.org", "123456789");
@@ -153,7 +155,7 @@ TEST_CASE("email cannot sign in to an account whose owner used another method")
     CHECK(s.signed_in_account(b) != used);
 }
 
-TEST_CASE("every email form reports a Cyrillic character in the address")
+TEST_CASE("every email form reports a Cyrillic character in the address", "[with-all]")
 {
     sign_up_fixture s;
     auto b = s.new_browser();
@@ -169,7 +171,7 @@ TEST_CASE("every email form reports a Cyrillic character in the address")
     }
 }
 
-TEST_CASE("the sign-in page says what is being bought, and no detour forgets it")
+TEST_CASE("the sign-in page says what is being bought, and no detour forgets it", "[with-all]")
 {
     sign_up_fixture s;
     s.g.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
@@ -206,7 +208,7 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
             .contains("action=\"/login/password/set?next=" + base::percent_encode(product_path) + "\""));
 }
 
-TEST_CASE("tabs for different products each keep their own, whichever comes back first")
+TEST_CASE("tabs for different products each keep their own, whichever comes back first", "[with-all]")
 {
     sign_up_fixture s;
     auto b = s.new_browser();
@@ -229,7 +231,8 @@ TEST_CASE("tabs for different products each keep their own, whichever comes back
     CHECK(b.cookies["__Host-attempt"].size() + b.cookies["__Host-next"].size() < 2300);
 }
 
-TEST_CASE("an unknown Telegram account is linked on the way to the page that the person came for")
+TEST_CASE(
+    "an unknown Telegram account is linked on the way to the page that the person came for", "[with-all]")
 {
     sign_up_fixture s;
     s.add_account("vera@example.org", "123456789");
@@ -252,7 +255,7 @@ TEST_CASE("an unknown Telegram account is linked on the way to the page that the
     CHECK(links("//evil.example.org") == "/dashboard");
 }
 
-TEST_CASE("Telegram sign-in on the site asks before using a provisional account")
+TEST_CASE("Telegram sign-in on the site asks before using a provisional account", "[with-all]")
 {
     sign_up_fixture s;
     auto first = s.new_browser();
@@ -285,7 +288,8 @@ TEST_CASE("Telegram sign-in on the site asks before using a provisional account"
     }
 }
 
-TEST_CASE("a verified address or a password counts as a sign-in method only while that method is enabled")
+TEST_CASE("a verified address or a password counts as a sign-in method only while that method is enabled",
+    "[with-all]")
 {
     sign_up_fixture s;
     const auto id = s.add_account("vera@example.org", "123456789");
@@ -307,7 +311,7 @@ TEST_CASE("a verified address or a password counts as a sign-in method only whil
         CHECK(b.post("/profile/password" + action, {{"csrf", b.csrf()}}).status == 404);
 }
 
-TEST_CASE("a browser that has been signed in is asked before each further account")
+TEST_CASE("a browser that has been signed in is asked before each further account", "[with-all]")
 {
     sign_up_fixture s;
     s.stubs.people["google"] = {{"sub", "g"}, {"email", "g@example.org"}, {"email_verified", true}};
@@ -328,7 +332,7 @@ TEST_CASE("a browser that has been signed in is asked before each further accoun
     }
 }
 
-TEST_CASE("a person merges two accounts after signing in to both, and only then")
+TEST_CASE("a person merges two accounts after signing in to both, and only then", "[with-all]")
 {
     sign_up_fixture s;
     auto desk = s.new_browser();
@@ -377,7 +381,7 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
     CHECK(s.count_accounts() == 2);
 }
 
-TEST_CASE("nobody merges two accounts that have each verified a Stepik ID")
+TEST_CASE("nobody merges two accounts that have each verified a Stepik ID", "[with-all]")
 {
     sign_up_fixture s;
     auto desk = s.new_browser();
@@ -392,7 +396,7 @@ TEST_CASE("nobody merges two accounts that have each verified a Stepik ID")
     CHECK(s.count_accounts() == 2);
 }
 
-TEST_CASE("repeated sign-ins give the trusted browsers of an address no extra attempts")
+TEST_CASE("repeated sign-ins give the trusted browsers of an address no extra attempts", "[with-all]")
 {
     sign_up_fixture s;
     std::set<std::string> cookies; // each has a count of its own
@@ -404,7 +408,7 @@ TEST_CASE("repeated sign-ins give the trusted browsers of an address no extra at
     CHECK(cookies.size() <= 4);
 }
 
-TEST_CASE("each sign-in method can be disabled, and the others stay")
+TEST_CASE("each sign-in method can be disabled, and the others stay", "[with-all]")
 {
     sign_up_fixture s;
     const fields marks{{"email", "action=\"/login/email\""}, {"code", "action=\"/login\""},

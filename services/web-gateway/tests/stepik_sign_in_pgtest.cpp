@@ -137,7 +137,7 @@ TEST_CASE("a user in no course sees their Stepik identity and what to do")
     CHECK(s.sign_in("stepik", b, "902").header("Location") == "/dashboard");
 }
 
-TEST_CASE("buyers and invited guests get an account without a course")
+TEST_CASE("buyers and invited guests get an account without a course", "[with-all]")
 {
     stepik_sign_in_fixture s;
     s.stubs.emails[902] = {"vera@example.org"};

@@ -47,7 +47,7 @@ struct team_fixture : classroom
 
 } // namespace
 
-TEST_CASE("a link lets one person apply, and permissions begin when the owner confirms", "[team]")
+TEST_CASE("a link lets one person apply, and permissions begin when the owner confirms", "[team][with-all]")
 {
     team_fixture t;
     const auto before = t.g.database_snapshot();

@@ -128,7 +128,8 @@ TEST_CASE("a slice's row without a time stops neither Today nor the menu")
     CHECK(page.text.substr(0, page.text.find("</nav>")).find("/admin/work") != std::string::npos);
 }
 
-TEST_CASE("Today and the menu show money, waiting work and problems, according to permissions")
+TEST_CASE(
+    "Today and the menu show money, waiting work and problems, according to permissions", "[with-fulfilment]")
 {
     today_fixture s;
     testkit::avoid_midnight();

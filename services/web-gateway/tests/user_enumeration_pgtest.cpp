@@ -167,7 +167,7 @@ struct enumeration_fixture : classroom
 
 } // namespace
 
-TEST_CASE("every route responds the same for a hidden user and an unknown one")
+TEST_CASE("every route responds the same for a hidden user and an unknown one", "[with-all]")
 {
     const auto responses = [](bool are_here) {
         enumeration_fixture s(are_here);
@@ -183,7 +183,7 @@ TEST_CASE("every route responds the same for a hidden user and an unknown one")
         CHECK(of_hidden[i] == of_newcomers[i]);
 }
 
-TEST_CASE("each route that names a person, and each unique field of an account, has its probe")
+TEST_CASE("each route that names a person, and each unique field of an account, has its probe", "[with-all]")
 {
     const auto names_person = [](const std::string& name) {
         return std::set<std::string>{
