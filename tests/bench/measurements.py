@@ -20,6 +20,11 @@ def ratio(figure, other):
     return figure / other if other else math.nan
 
 
+def report_figure(what, value, unit=""):
+    """For a figure that has no target."""
+    print(f"  {what}: {value:.2f}{unit}", flush=True)
+
+
 def check_threshold(what, value, bound, unit="", at_least=False):
     good = SHORT or (value >= bound if at_least else value <= bound)
     print(
