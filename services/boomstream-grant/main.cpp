@@ -3,6 +3,8 @@
 #include "config.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "handlers/on_events.hpp"
+#include "storage/dirty_students.hpp"
+#include "storage/video_metadata.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
@@ -20,13 +22,14 @@ try {
     subscribe(daemon.subscriptions(), daemon.executor(), daemon.database(), daemon.keys());
 
     using namespace std::chrono_literals;
+    grants.sleep_until_work_is_due();
     daemon.run_periodically(15s, "name_unfinished", [&] { return grants.enqueue_unfinished_students(); });
-    daemon.run_periodically(2s, "name_due", [&] { return grants.enqueue_due_students(); });
+    daemon.run_when(student_is_due, "name_due", [&] { return grants.enqueue_due_students(); });
     daemon.run_periodically(60s, "name_stale", [&] { return grants.enqueue_stale_students(); });
     daemon.run_periodically(15s, "report", [&] { return grants.report_health(); });
     daemon.run_periodically(15s, "move_old_codes", [&] { return grants.migrate_shared_codes(); });
     daemon.run_periodically(15s, "move_from_groups", [&] { return grants.migrate_from_groups(); });
-    daemon.run_periodically(5s, "ask_about_videos", [&] { return grants.sync_video_metadata(); });
+    daemon.run_when(video_metadata_is_due, "ask_about_videos", [&] { return grants.sync_video_metadata(); });
     daemon.run_periodically(10min, "order_daily_audits", [&] { return grants.request_daily_audits(); });
 
     return daemon.run({grants});

@@ -4,6 +4,7 @@
 #include "handlers/status_pages.hpp"
 #include "handlers/trace_export.hpp"
 #include "storage/component_status.hpp"
+#include "storage/event_log_processing.hpp"
 
 #include "coursegate/runtime/slice_daemon.hpp"
 
@@ -48,9 +49,10 @@ try {
     status_monitor parts{db, web, canary_config.gateway_url, target};
     queue_monitor queues{db, threads, daemon.configuration().broker};
     canary student{db, web, canary_config};
-    daemon.run_periodically(2s, "event-log", [&] { return parts.process_new_events(); });
+    daemon.run_when(log_has_new_events, "event-log", [&] { return parts.process_new_events(); });
     daemon.run_periodically(2s, "queues", [&] { return queues.check_queues(); });
     daemon.run_periodically(10s, "parts", [&] { return parts.check_components(); });
+    daemon.run_periodically(30s, "problems", [&] { return parts.count_problems(); });
     daemon.run_periodically(30s, "pace", [&] { return parts.update_latency_metrics(); });
     daemon.run_periodically(canary_config.interval, "canary", [&] { return student.run_check(); });
     daemon.run_periodically(

@@ -4,9 +4,9 @@
 #include "handlers/middleware/gateway_context.hpp"
 
 #include "coursegate/async/task.hpp"
+#include "coursegate/db/pool.hpp"
 #include "coursegate/http/server.hpp"
 
-#include <chrono>
 #include <functional>
 #include <string>
 #include <vector>
@@ -17,7 +17,7 @@ struct integrations
 {
     struct timer
     {
-        std::chrono::milliseconds interval;
+        db::due_condition condition;
         std::string name;
         std::function<async::task<void>()> tick;
     };

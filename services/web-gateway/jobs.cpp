@@ -11,8 +11,11 @@
 #include "integrations.hpp"
 #include "purge.hpp"
 #include "storage/accounts/api_keys.hpp"
+#include "storage/accounts/security_alerts.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/catalog/subscriptions.hpp"
 #include "storage/operations/database_size.hpp"
+#include "storage/people/imports.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
 
@@ -45,23 +48,22 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     auto& db = daemon.database();
     daemon.run_periodically(std::chrono::hours(1), "purge", [&db] { return purge_expired_rows(db); });
     daemon.run_periodically(std::chrono::seconds(2), "school", [&g] { return refresh_branding(g); });
-    daemon.run_periodically(std::chrono::seconds(5), "menu", [&g] { return refresh_menu_state(g); });
+    daemon.run_periodically(std::chrono::seconds(5), "menu", [&g] { return refresh_menu_state_if_used(g); });
     daemon.run_periodically(
         std::chrono::minutes(1), "people in need", [&g] { return refresh_student_segments(g); });
     add_gauge_timers(daemon);
-    daemon.run_periodically(std::chrono::seconds(2), "ways in", [&g] { return send_security_alerts(g); });
+    daemon.run_when(security_alert_is_due, "ways in", [&g] { return send_security_alerts(g); });
     daemon.run_periodically(
         std::chrono::seconds(15), "invitations", [&g] { return queue_invitation_emails(g); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
-    daemon.run_periodically(std::chrono::seconds(1), "ended access", [&db]() -> async::task<void> {
+    daemon.run_when(course_access_has_ended, "ended access", [&db]() -> async::task<void> {
         auto body = [](db::transaction& tx) { publish_access_ended(tx); };
         co_await db.transact(body);
     });
-    daemon.run_periodically(
-        std::chrono::seconds(1), "subscription types", [&g] { return sync_subscription_types(g); });
+    daemon.run_when(type_check_is_due, "subscription types", [&g] { return sync_subscription_types(g); });
     for (const auto& timer : enabled_integrations(g).timers)
-        daemon.run_periodically(timer.interval, timer.name, timer.tick);
-    daemon.run_periodically(std::chrono::seconds(1), "imports", [&g] { return process_imports(g); });
+        daemon.run_when(timer.condition, timer.name, timer.tick);
+    daemon.run_when(import_is_running, "imports", [&g] { return process_imports(g); });
 }
 
 } // namespace coursegate::web_gateway

@@ -1,10 +1,12 @@
-"""Bounds the SQL of one grant and one dashboard, with all modules enabled. These are the causes behind the benchmarks
-`latency` and `site`, and a busy machine does not change them. Run those benchmarks before raising a bound."""
+"""Bounds the SQL of one grant, one dashboard and the main staff pages, with all modules enabled. These are the causes
+behind the benchmarks `latency`, `site` and `search`, and a busy machine does not change them. Run those benchmarks
+before raising a bound."""
 import re
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from support.school import AUTHOR, School
 from support.site_data import KINDS_OF_STUDENTS, Students
 from support.sql_cost import Cost, cost_of, track_statements
 from support.world import COURSE, DAEMONS, World, eventually
@@ -15,6 +17,19 @@ REPEATS = 30  # each of a pool's four connections plans a statement six times be
 # adds up to six statements. The plans are three deletions from outboxes, and libpqxx's SELECT 1 before five pipelines.
 MAX_PER_GRANT = Cost(statements=63, plans=8, buffers=800)
 MAX_PER_DASHBOARD = Cost(statements=2, plans=0, buffers=60)
+# Each request has another contact and other words, so a plan that is kept only for equal arguments does not pass.
+# The plans that remain are those of small statements and functions. Buffers vary with the last vacuum.
+MAX_PER_STAFF_PAGE = {
+    "/admin": Cost(statements=22, plans=5, buffers=1500),
+    "/admin/students": Cost(statements=12, plans=0, buffers=10000),
+    "/admin/students?audience=guests": Cost(statements=13, plans=0, buffers=300),
+    "/admin/students/{user}": Cost(statements=20, plans=4, buffers=6000),
+    "/admin/search?q=student+{number}": Cost(statements=9, plans=0, buffers=600),
+    "/admin/search?q=nobody{number}": Cost(statements=13, plans=0, buffers=600),
+    "/admin/trouble": Cost(statements=11, plans=3, buffers=1000),
+    "/admin/calendar": Cost(statements=8, plans=0, buffers=200),
+    "/admin/write?audience=stuck": Cost(statements=8, plans=0, buffers=2500),
+}
 
 
 def pass_and_await_grant(world, student, lesson):
@@ -66,7 +81,7 @@ def assert_within(bound, cost, statements):
     print(statements, cost, sep="\n")
     assert cost.statements > bound.statements / 2, "the measurement has missed statements, or the bound is outdated"
     assert cost.statements <= bound.statements
-    assert cost.plans <= bound.plans, "a statement is planned again on every call (decision 31)"
+    assert cost.plans <= bound.plans, "a statement is planned again on every call (decision 109)"
     assert cost.buffers <= bound.buffers
 
 
@@ -86,6 +101,22 @@ def test_one_dashboard(school):
 
     halfway = [(25 + n * KINDS_OF_STUDENTS) % STUDENTS for n in range(REPEATS)]
     assert_within(MAX_PER_DASHBOARD, *cost_of(world, open_dashboard, halfway))
+
+
+@pytest.fixture(scope="module")
+def author(school):
+    world, _ = school
+    world.start("telegram-bot")  # serves the page of a new message
+    School.from_world(world).add_author(AUTHOR)
+    yield world.visitor(AUTHOR)
+    world.stop("telegram-bot")
+
+
+@pytest.mark.parametrize("page", MAX_PER_STAFF_PAGE)
+def test_one_staff_page(school, author, page):
+    world, newcomers = school
+    urls = [page.format(user=user, number=number) for number, (_, user) in enumerate(newcomers[:20], 500)]
+    assert_within(MAX_PER_STAFF_PAGE[page], *cost_of(world, author.get, urls, with_functions=True))
 
 
 def test_batched_requests_get_their_own_sessions(school):

@@ -127,7 +127,7 @@ public:
     video_codes unlocked_videos(const base::uuid& user)
     {
         static constexpr db::statement one_snapshot{
-            "test.one_snapshot", "set transaction isolation level repeatable read", false};
+            "test.one_snapshot", "set transaction isolation level repeatable read", db::plan_each_call};
         static constexpr db::statement select_code{"test.select_code", R"(
     select buyer_id, hash_box from access.v_buyer_hashes
     where user_id = $1 and subscription_code = $2 and coalesce(boom_media, $3) = $3 order by boom_media limit 1)"};

@@ -120,6 +120,7 @@ pqxx::connection& connection::ensure_open()
     pqxx_compat::configure(*fresh);
     for (auto& [name, known] : statements_)
         known.is_on_server = false;
+    kept_plans_.forget_session();
 
     {
         const std::lock_guard lock(socket_mutex_);
@@ -208,7 +209,8 @@ pqxx::result connection::run_statement(
     pqxx::transaction_base& work, const statement& s, const std::vector<param>& params)
 {
     auto& known = cached_statement(s);
-    const bool is_prepared = s.prepared && known.sql == s.sql;
+    const auto when = known.sql == s.sql ? s.plan.when : plan_policy::kind::each_call;
+    const bool is_prepared = when == plan_policy::kind::automatic;
     std::size_t size = 0;
     for (const auto& p : params)
         size += p.text() ? p.text()->size() : 0;
@@ -227,6 +229,8 @@ pqxx::result connection::run_statement(
             prepare_once(name, known);
             out = pqxx_compat::exec_prepared(work, name, params);
         }
+        else if (when == plan_policy::kind::kept && size <= max_inlined_query_bytes)
+            out = kept_plans_.execute(work, s, params);
         else
             out = pqxx_compat::exec_params(work, std::string(s.sql), params);
     }
@@ -245,7 +249,8 @@ std::vector<pqxx::result> connection::run_batch(
     try {
         std::vector<std::string> texts;
         for (const auto& q : all) {
-            if (!q.what.prepared || cached_statement(q.what).sql != q.what.sql)
+            if (q.what.plan.when != plan_policy::kind::automatic ||
+                cached_statement(q.what).sql != q.what.sql)
                 throw std::logic_error(fmt::format("{}: {} is not prepared", name, q.what.name));
             texts.push_back(inline_query_text(work, q.what, q.params));
         }

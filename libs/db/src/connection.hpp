@@ -8,6 +8,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/db/statement.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "kept_plans.hpp"
 
 #include <pqxx/pqxx>
 
@@ -89,6 +90,7 @@ private:
     const std::chrono::milliseconds stuck_after_; // 0: never
 
     std::unordered_map<std::string_view, prepared> statements_; // keys are the statements' own constant names
+    kept_plans kept_plans_{slow_};
     std::unique_ptr<pqxx::connection> open_;
     const char* begin_ = nullptr; // the current transaction's BEGIN, until it is sent to the server
 

@@ -73,7 +73,7 @@ std::map<std::string, std::string> applied_hashes(transaction& tx, const std::ve
         if (!get<bool>(tx.exec(find_table, schema)[0], "there"))
             continue;
         const auto select = "select name, sha256 from " + table;
-        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, false}))
+        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, db::plan_each_call}))
             out.emplace(schema + "/" + get<std::string>(row, "name"), get<std::string>(row, "sha256"));
     }
     return out;
@@ -115,7 +115,7 @@ bool apply_migration(transaction& tx, const migration& m, bool others_work)
             schema));
 
     const auto select_hash = fmt::format("select sha256 from {}.schema_migrations where name = $1", schema);
-    const auto known = tx.exec(statement{"db.migrations_find", select_hash, false}, m.name);
+    const auto known = tx.exec(statement{"db.migrations_find", select_hash, db::plan_each_call}, m.name);
     if (!known.empty()) {
         if (get<std::string>(known[0], "sha256") != hash)
             throw std::runtime_error(
@@ -129,7 +129,7 @@ bool apply_migration(transaction& tx, const migration& m, bool others_work)
     tx.exec_script(m.sql);
     const auto insert =
         fmt::format("insert into {}.schema_migrations (name, sha256) values ($1, $2)", schema);
-    tx.exec(statement{"db.migrations_remember", insert, false}, m.name, hash);
+    tx.exec(statement{"db.migrations_remember", insert, db::plan_each_call}, m.name, hash);
     return false;
 }
 

@@ -4,6 +4,7 @@
 #include "connection.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "due_work_watcher.hpp"
 #include "pool_load.hpp"
 #include "transaction_access.hpp"
 
@@ -30,7 +31,7 @@ namespace {
 
 using pool_clock = pool_load::clock;
 
-constexpr auto watch_every = std::chrono::seconds(5);
+constexpr auto watch_every = std::chrono::seconds(1); // as due_work_watcher expects
 // How long a job of a quiet pool waits for the first connection. A new connection takes about as long to log
 // in and to plan its first statements.
 constexpr auto max_quiet_wait = std::chrono::milliseconds(25);
@@ -49,7 +50,7 @@ struct job
 // used least. That alone would close none of them, because the timers of an idle daemon coincide. So while the
 // pool is quiet, the other workers take only jobs that the first one keeps waiting.
 //
-// A watcher thread checks every few seconds whether a worker is stuck on a dead server.
+// A watcher thread checks whether a worker is stuck on a dead server, and starts the checks for due work.
 struct pool::impl
 {
     explicit impl(settings s) : options(std::move(s)), load(options.idle_timeout, pool_clock::now())
@@ -201,10 +202,16 @@ struct pool::impl
     void run_watchdog()
     {
         std::unique_lock lock(mutex);
-        while (!ended.wait_for(lock, watch_every, [this] { return alive == 0; }))
+        while (!ended.wait_for(lock, watch_every, [this] { return alive == 0; })) {
             for (auto& w : workers)
                 if (w->link.disconnect_if_stuck())
                     log::error("database did not respond within its timeouts, connection dropped");
+            if (!stopping && due_work.begin_check()) {
+                jobs.push_back({[this](transaction& tx) { due_work.evaluate(tx); }, commit_mode::read_once,
+                    [this](const std::exception_ptr&) { due_work.end_check(); }});
+                wake_one_worker();
+            }
+        }
     }
 
     std::vector<std::function<void()>> callbacks_for(const std::string& topic)
@@ -256,6 +263,7 @@ struct pool::impl
 
     std::mutex wakes_mutex;
     std::map<std::string, std::vector<std::function<void()>>> wakes;
+    due_work_watcher due_work;
 
     metrics::gauge& queue_length =
         metrics::get_gauge("coursegate_db_queue_length", "Transactions waiting for a pool connection");
@@ -321,6 +329,17 @@ void pool::on_commit(std::string topic, std::function<void()> wake)
 {
     const std::lock_guard lock(impl_->wakes_mutex);
     impl_->wakes[std::move(topic)].push_back(std::move(wake));
+}
+
+void pool::wake_when(const due_condition& condition, std::function<void()> wake)
+{
+    impl_->due_work.add(condition, std::move(wake));
+}
+
+async::task<bool> pool::is_due(due_condition condition)
+{
+    return read_once([sql = "select (" + std::string(condition.sql) + ") is true"](
+                         transaction& tx) { return tx.exec(statement{"db.is_due", sql})[0][0].as<bool>(); });
 }
 
 void pool::attach(std::type_index type, std::weak_ptr<void> what)

@@ -14,7 +14,7 @@ namespace {
 std::int64_t query_number(db::session& s, const std::string& sql)
 {
     return s.transact([&](db::transaction& tx) {
-        return db::get<std::int64_t>(tx.exec(db::statement{"test.n", sql, false})[0], "n");
+        return db::get<std::int64_t>(tx.exec(db::statement{"test.n", sql, db::plan_each_call})[0], "n");
     });
 }
 
@@ -126,7 +126,7 @@ TEST_CASE("a migration waits for a long-running reader of its table, and keeps n
     const std::string lessons = "select count(*) as n from learning.lessons";
     std::thread update;
     dump.transact([&](db::transaction& tx) {
-        tx.exec(db::statement{"test.dump", lessons, false});
+        tx.exec(db::statement{"test.dump", lessons, db::plan_each_call});
         update = std::thread([&] {
             auto all = two_migrations();
             all.push_back({"learning", "0003_add_part.sql", "alter table lessons add column part int"});

@@ -82,7 +82,7 @@ TEST_CASE("a violated constraint is named, at the statement and at COMMIT")
         try {
             transact(f.loop, pool, [&](db::transaction& tx) {
                 tx.exec(insert_item, 1, "one");
-                tx.exec(db::statement{"test.any", sql, false});
+                tx.exec(db::statement{"test.any", sql, db::plan_each_call});
             });
         }
         catch (const db::constraint_violation& e) {

@@ -21,7 +21,8 @@ constexpr db::statement select_faults{"faults.read", R"(
     from catalog.v_open_faults
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
     group by slice, kind, course_id, course_title, 4, detail, reasons
-    order by 1, since, course_id, 4, detail limit $6)"};
+    order by 1, since, course_id, 4, detail limit $6)",
+    db::keep_plan({1, 2, 3, 5, 6})};
 
 constexpr db::statement select_by_course{"faults.read_by_course", R"(
     select array_position($1::text[], kind) as nth, course_id, course_title, null::uuid as user_id, min(since) as since,
@@ -32,7 +33,8 @@ constexpr db::statement select_by_course{"faults.read_by_course", R"(
       jsonb_path_query_array(jsonb_agg(distinct reasons), '$[*][*]') as reasons
     from catalog.v_open_faults
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
-    group by kind, course_id, course_title order by 1, since, course_id)"};
+    group by kind, course_id, course_title order by 1, since, course_id)",
+    db::keep_custom_plan};
 
 bool is_visible_in_all_courses(const slices::fault_kind& k, const readers& who)
 {

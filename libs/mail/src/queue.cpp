@@ -58,7 +58,9 @@ constexpr db::statement delete_old{"mail.delete_old", R"(
 constexpr db::statement select_branding{
     "mail.select_branding", "select nullif(name, '') as name, accent from catalog.v_school"};
 
-constexpr std::chrono::seconds idle_delay{2};
+constexpr db::due_condition email_is_due{std::chrono::seconds(2),
+    "(select min(due_at) from mail_queue where state in ('waiting', 'sending')) <= now()"};
+
 constexpr std::chrono::seconds server_retry_delay{5};
 // A longer wait would keep the daemon from stopping in time.
 constexpr std::chrono::seconds database_retry_timeout{15};
@@ -148,6 +150,8 @@ queue::queue(async::executor ex, db::pool& db, std::optional<settings> server, q
       loop_(ex, "letters", [this] { return send_next(); })
 {
     db.on_commit(topic, loop_.waker());
+    if (server_)
+        db.wake_when(email_is_due, loop_.waker());
     // Create the counters at 0, so that the first failure shows as an increase.
     for (const auto how : {outcome::accepted, outcome::refused, outcome::later, outcome::unknown})
         tries_counter(how);
@@ -175,16 +179,20 @@ async::task<std::chrono::microseconds> queue::send_next()
     }
     if (!server_)
         co_return std::chrono::duration_cast<std::chrono::microseconds>(purge_interval);
+    if (const auto left = paused_until_ - std::chrono::steady_clock::now(); left.count() > 0)
+        co_return std::chrono::ceil<std::chrono::microseconds>(left);
     auto claim = [this](db::transaction& tx) { return claim_due_email(tx, server_->daily_budget); };
     const auto due = co_await db_.transact(claim);
     if (!due)
-        co_return idle_delay;
+        co_return db::fallback_interval;
     const auto done = co_await deliver(*due);
     tries_counter(done.outcome).increment();
     co_await record_result(*due, done);
     const bool is_away =
         done.code == 0 && (done.outcome == outcome::later || done.outcome == outcome::unknown);
-    co_return is_away ? server_retry_delay : std::chrono::seconds(0);
+    if (is_away)
+        paused_until_ = std::chrono::steady_clock::now() + server_retry_delay;
+    co_return std::chrono::seconds(0);
 }
 
 async::task<result> queue::deliver(const queued_email& l)

@@ -41,24 +41,25 @@ constexpr db::statement claim_rows{"outbox.claim", R"(
     where o.ctid = any (array (select ctid from free))
     returning o.id, o.message_id, o.type, o.routing_key, o.correlation_id, o.traceparent, o.body,
       (select set_config('synchronous_commit', 'off', true)) as commit_mode)",
-    false};
+    db::plan_each_call};
 constexpr db::statement delete_sent{"outbox.delete",
     "delete from outbox where id = any($1::bigint[])"
     " and (select set_config('synchronous_commit', 'off', true)) = 'off'",
-    false};
+    db::plan_each_call};
 
 // Releases rows that the broker did not take; no relay retries them before `claimed_until`.
 constexpr db::statement unclaim_rows{"outbox.unclaim_rows",
     "update outbox set claimed_by = null, claimed_until = now() + $2::bigint * interval '1 millisecond'"
     " where id = any($1::bigint[]) and claimed_by = any($3::text[])",
-    false};
+    db::plan_each_call};
 // Releases the rows that this worker had claimed when it lost its connection: no other worker is sending them.
 constexpr db::statement release{"outbox.release",
-    "update outbox set claimed_by = null, claimed_until = null where claimed_by = any($1::text[])", false};
+    "update outbox set claimed_by = null, claimed_until = null where claimed_by = any($1::text[])",
+    db::plan_each_call};
 constexpr db::statement claimers{"outbox.claimers", R"(
     select distinct claimed_by from outbox where claimed_until > now() and split_part(claimed_by, ':', 1) = $1
     limit 1000)",
-    false};
+    db::plan_each_call};
 
 // Counts only up to a limit, so that the query costs the same however long the broker was down.
 constexpr db::statement select_backlog{"outbox.select_backlog", R"(

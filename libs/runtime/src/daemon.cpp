@@ -45,7 +45,7 @@ struct timer
     milliseconds interval;
     std::string name;
     std::function<async::task<void>()> tick;
-    async::signal wake; // set when stopping
+    async::signal wake;
     steady_clock::time_point last_good;
     std::string last_error;
 };
@@ -468,12 +468,13 @@ const settings& daemon::configuration() const
     return impl_->configuration;
 }
 
-void daemon::run_periodically(
+std::function<void()> daemon::run_periodically(
     milliseconds interval, std::string name, std::function<async::task<void>()> tick)
 {
     impl_->timers.push_back(std::make_unique<timer>(impl_->ex, interval, std::move(name), std::move(tick)));
     if (impl_->started && !impl_->stopping)
         impl_->start_timer(*impl_->timers.back());
+    return [&wake = impl_->timers.back()->wake] { wake.set(); };
 }
 
 void daemon::add_health_check(std::string name, std::function<async::health()> check)

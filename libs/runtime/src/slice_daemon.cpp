@@ -169,6 +169,13 @@ events::subscriptions& slice_daemon::subscriptions()
     return parts_->subscriptions;
 }
 
+void slice_daemon::run_when(
+    const db::due_condition& condition, std::string name, std::function<async::task<void>()> tick)
+{
+    database().wake_when(
+        condition, run_periodically(db::fallback_interval, std::move(name), std::move(tick)));
+}
+
 int slice_daemon::run(const components& work, const components& listeners)
 {
     auto& p = *parts_;

@@ -8,21 +8,28 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 
 namespace coursegate::site {
 namespace {
 
-// Planned per call, so that the planner drops the other kinds.
+// One plan serves all kinds: it skips the branches of the others when it runs.
 constexpr db::statement select_audience_courses{"site.select_audience_courses", R"(
     select course_id, title, guarded_by from accounts.v_audiences
     where kind = $1 and ($2::uuid is null or item_id = $2) and ($3::bigint is null or number = $3) order by course_id)",
-    false};
+    db::keep_plan()};
 
+// $1 has the courses that the reader may view for each kind; null means all.
 constexpr db::statement select_audience_choices{"site.select_audience_choices", R"(
-    select coalesce(item_id::text, number::text, '') as subject, min(title) as title from accounts.v_audiences
-    where kind = $1 and ($2::bigint[] is null or guarded_by <@ $2)
-    group by 1 order by min(position), 2, 1 limit 200)",
-    false};
+    select kind, subject, title from (
+      select kind, subject, min(title) as title,
+        row_number() over (partition by kind order by min(position), min(title), subject) as nth
+      from (select *, coalesce(item_id::text, number::text, '') as subject from accounts.v_audiences) a
+      join jsonb_to_recordset($1) k (kind text, viewable bigint[]) using (kind)
+      where viewable is null or guarded_by <@ viewable group by kind, subject) choices
+    where nth <= 200 order by nth)",
+    db::keep_plan()};
 
 constexpr db::statement select_audience_members{"site.select_audience_members",
     "select user_id, coalesce(course_id, 0) as course_id from accounts.audience_members($1, $2, $3, $4, $5, $6)"};
@@ -55,6 +62,27 @@ pqxx::result exec_audience_part(
 bool names_a_subject(const slices::row_kind& kind)
 {
     return kind.title.find("{title}") != std::string::npos;
+}
+
+// The events, products, lessons and other subjects that the visitor may choose from, by kind.
+std::map<std::string, std::vector<audience::part>> load_subject_choices(
+    db::transaction& tx, const visitor& who)
+{
+    auto wanted = nlohmann::json::array();
+    for (const auto& kind : slices::row_kinds("accounts.v_audiences")) {
+        const auto may = rights_of(who, kind.needs);
+        if (!may.is_staff() || !names_a_subject(kind))
+            continue;
+        wanted.push_back({{"kind", kind.name}});
+        if (const auto courses = may.viewable_courses())
+            wanted.back()["viewable"] = *courses;
+    }
+    std::map<std::string, std::vector<audience::part>> out;
+    for (const auto& r : tx.exec(select_audience_choices, wanted.dump())) {
+        const auto kind = db::get<std::string>(r, "kind");
+        out[kind].push_back({{kind, db::get<std::string>(r, "subject")}, db::get<std::string>(r, "title")});
+    }
+    return out;
 }
 
 // Checks one filter against one visitor's rights.
@@ -209,15 +237,14 @@ int count_audience(db::transaction& tx, const audience& a)
 
 std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& who)
 {
+    auto subjects = load_subject_choices(tx, who);
     std::vector<audience::part> out;
     for (const auto& kind : slices::row_kinds("accounts.v_audiences")) {
         const auto may = rights_of(who, kind.needs);
         if (!may.is_staff())
             continue;
         if (names_a_subject(kind))
-            for (const auto& r : tx.exec(select_audience_choices, kind.name, may.viewable_courses()))
-                out.push_back(
-                    {{kind.name, db::get<std::string>(r, "subject")}, db::get<std::string>(r, "title")});
+            std::ranges::move(subjects[kind.name], std::back_inserter(out));
         else if (kind.title.find("{days}") == std::string::npos)
             out.push_back({{kind.name}});
         else

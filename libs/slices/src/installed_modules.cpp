@@ -94,7 +94,7 @@ std::vector<std::string> tables_with_data(db::transaction& tx, const slice& s)
     auto out = data_tables(tx, s);
     std::erase_if(out, [&](const std::string& table) {
         const auto sql = fmt::format("select from {} limit 1", table);
-        return tx.exec(db::statement{"slices.any_row", sql, false}).empty();
+        return tx.exec(db::statement{"slices.any_row", sql, db::plan_each_call}).empty();
     });
     return out;
 }

@@ -52,8 +52,9 @@ tally reencrypt_pages(
             c.table, c.column);
     tally out;
     std::vector<std::string> positions, boxes;
-    for (const auto& r : tx.exec({"slices.select_old_boxes", select, false}, fmt::format("({},0)", first),
-             fmt::format("({},0)", first + pages_at_once), db::bytea_param(mark)))
+    for (const auto& r :
+        tx.exec({"slices.select_old_boxes", select, db::plan_each_call}, fmt::format("({},0)", first),
+            fmt::format("({},0)", first + pages_at_once), db::bytea_param(mark)))
     {
         const auto row = db::get<std::string>(r, "row");
         const base::encryption_context owner{c.table, c.column, row};
@@ -67,7 +68,8 @@ tally reencrypt_pages(
         }
     }
     if (!positions.empty())
-        tx.exec({"slices.seal_boxes_anew", update, false}, positions, db::bytea_array_param(boxes));
+        tx.exec(
+            {"slices.seal_boxes_anew", update, db::plan_each_call}, positions, db::bytea_array_param(boxes));
     out.reencrypted = static_cast<std::int64_t>(positions.size());
     out.pages = db::get<std::int64_t>(tx.exec(count_pages, c.table)[0], "pages");
     return out;
@@ -115,7 +117,7 @@ std::map<std::string, std::int64_t> count_encrypted_by_key(db::transaction& tx)
     const auto count = "select substr(box, 1, 5) as mark, count(*) as boxes from (" + every +
                        ") b where octet_length(box) > 5 group by 1";
     std::map<std::string, std::int64_t> out;
-    for (const auto& r : tx.exec({"slices.boxes_by_mark", count, false}))
+    for (const auto& r : tx.exec({"slices.boxes_by_mark", count, db::plan_each_call}))
         out.emplace(db::get_bytes(r, "mark"), db::get<std::int64_t>(r, "boxes"));
     return out;
 }

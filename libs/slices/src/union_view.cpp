@@ -63,7 +63,7 @@ void call_on_change(db::transaction& tx, const extension_point& point, std::vect
     for (const auto& s : all())
         services.push_back(s.service);
     const auto sql = fmt::format("select {}($1)", point.on_change);
-    tx.exec(db::statement{"slices.on_change", sql, false}, services);
+    tx.exec(db::statement{"slices.on_change", sql, db::plan_each_call}, services);
 }
 
 } // namespace

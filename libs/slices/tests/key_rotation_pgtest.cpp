@@ -71,8 +71,8 @@ std::string add_row(db::transaction& tx, const encrypted_column& c)
         fmt::join(filled, ", "), fmt::join(values, ", "));
     const auto select =
         fmt::format("select concat_ws('/', {}) as row from {}", fmt::join(c.row, ", "), c.table);
-    tx.exec({"test.insert", insert, false});
-    return db::get<std::string>(tx.exec({"test.row", select, false})[0], "row");
+    tx.exec({"test.insert", insert, db::plan_each_call});
+    return db::get<std::string>(tx.exec({"test.row", select, db::plan_each_call})[0], "row");
 }
 
 } // namespace
@@ -103,8 +103,9 @@ TEST_CASE("each slice re-encrypts all its columns, and then the old key can be r
         data.owner().transact([&](db::transaction& tx) {
             const auto row = add_row(tx, c);
             const auto update = fmt::format("update {} set {} = $1", c.table, c.column);
-            tx.exec({"test.seal", update, false}, db::bytea_param(old.encrypt({c.table, c.column, row},
-                                                      base::secret{c.column + " of " + row})));
+            tx.exec({"test.seal", update, db::plan_each_call},
+                db::bytea_param(
+                    old.encrypt({c.table, c.column, row}, base::secret{c.column + " of " + row})));
             rows[c.table + "." + c.column] = {c, row};
         });
     const auto count = static_cast<std::int64_t>(rows.size());
@@ -128,7 +129,7 @@ TEST_CASE("each slice re-encrypts all its columns, and then the old key can be r
         const auto& [c, row] = at;
         const auto select = fmt::format("select {} as box from {}", c.column, c.table);
         const auto box = data.owner().transact([&](db::transaction& tx) {
-            return db::get_bytes(tx.exec({"test.box", select, false})[0], "box");
+            return db::get_bytes(tx.exec({"test.box", select, db::plan_each_call})[0], "box");
         });
         CHECK(fresh.decrypt({c.table, c.column, row}, box).value().expose() == c.column + " of " + row);
     }

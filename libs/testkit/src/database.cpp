@@ -108,12 +108,14 @@ void fill_template_database(const std::string& url, const test_schema& schema)
 }
 
 // An unfinished template has another name, so after a crash in here the next program removes it.
-void create_template_database(db::session& server, const std::string& url, const std::string& wanted, const std::string& source, const test_schema& schema)
+void create_template_database(db::session& server, const std::string& url, const std::string& wanted,
+    const std::string& source, const test_schema& schema)
 {
     const std::string unfinished = wanted + "_new";
     server.execute_plain("drop database if exists " + unfinished + " with (force)");
     // In the locale C only ASCII letters have a case, so a query that relies on the locale fails its test.
-    server.execute_plain("create database " + unfinished + " template " + source + " strategy file_copy encoding 'UTF8' locale 'C'");
+    server.execute_plain("create database " + unfinished + " template " + source +
+                         " strategy file_copy encoding 'UTF8' locale 'C'");
     fill_template_database(with_database(url, unfinished), schema);
     // The first connection after a schema change writes the cache file that later connections start from;
     // clones inherit the file.
@@ -306,7 +308,7 @@ void database::sql(const std::string& script)
 std::string database::query_value(const std::string& query)
 {
     return impl_->owner->transact([&](db::transaction& tx) {
-        const auto rows = tx.exec(db::statement{"test.one", query, false});
+        const auto rows = tx.exec(db::statement{"test.one", query, db::plan_each_call});
         return rows.empty() || rows[0][0].is_null() ? std::string("(none)") : rows[0][0].as<std::string>();
     });
 }

@@ -7,7 +7,8 @@
 namespace coursegate::testkit {
 namespace {
 
-constexpr std::int64_t max_table_bytes = 256 * 1024; // VACUUM does not shrink indexes, which would change plans
+constexpr std::int64_t max_table_bytes =
+    256 * 1024; // VACUUM does not shrink indexes, which would change plans
 
 constexpr db::statement select_used_tables{"testkit.used_tables", R"(
     select oid::regclass::text as name, pg_relation_size(oid) as bytes from pg_class
@@ -54,7 +55,7 @@ std::string insert_current_rows_sql(db::transaction& tx, const std::string& tabl
 {
     const auto query = fmt::format("select quote_nullable(array_agg(t)) from {} t", table);
     return fmt::format("insert into {0} overriding system value select * from unnest({1}::{0}[]);", table,
-        first_value(tx.exec(db::statement{"testkit.table_rows", query, false})));
+        first_value(tx.exec(db::statement{"testkit.table_rows", query, db::plan_each_call})));
 }
 
 } // namespace
@@ -90,7 +91,8 @@ bool initial_state::restore(db::session& owner)
     // TRUNCATE would have to replace the files of every table that refers to one of these.
     const auto tables = db::column<std::string>(used, "name");
     const std::string without_triggers = "set local session_replication_role = replica;";
-    owner.execute_plain(fmt::format("{} delete from {}", without_triggers, fmt::join(tables, "; delete from ")));
+    owner.execute_plain(
+        fmt::format("{} delete from {}", without_triggers, fmt::join(tables, "; delete from ")));
     owner.execute_plain(fmt::format("vacuum (process_toast false) {}", fmt::join(tables, ", ")));
     clean_at_ = owner.transact([&](db::transaction& tx) {
         tx.exec(forget_vacuum, tables);

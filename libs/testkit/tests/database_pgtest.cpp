@@ -15,13 +15,13 @@ namespace {
 std::int64_t query_number(db::session& s, const std::string& sql)
 {
     return s.transact([&](db::transaction& tx) {
-        return db::get<std::int64_t>(tx.exec(db::statement{"test.n", sql, false})[0], "n");
+        return db::get<std::int64_t>(tx.exec(db::statement{"test.n", sql, db::plan_each_call})[0], "n");
     });
 }
 
 } // namespace
 
-TEST_CASE("each test has a database of its own, with every slice's schema and roles")
+TEST_CASE("each test has a database of its own, with the core's schemas and roles")
 {
     testkit::database one, two;
     CHECK(one.url() != two.url());
@@ -92,13 +92,16 @@ TEST_CASE("a reused database has no row, number, lock or session of the test bef
         db::session forgotten(data->settings_as("web-gateway"));
         forgotten.execute_plain("begin; insert into inbox (handler, message_id) values ('h', 'm')");
         CHECK(data->query_number("insert into notes default values returning id") == 2);
-        data->sql("update notes set body = 'edited'; insert into replies values (1); select pg_advisory_lock(1)");
+        data->sql(
+            "update notes set body = 'edited'; insert into replies values (1); select pg_advisory_lock(1)");
 
         data.emplace(schema_with_notes());
         CHECK(data->url() == url);
         CHECK(data->query_value("select string_agg(id || body, ',') from notes") == "1seed");
         CHECK(data->query_number("select pg_relation_size('replies')") == 0);
-        CHECK(data->query_number("select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()") == 0);
+        CHECK(
+            data->query_number(
+                "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()") == 0);
         CHECK_THROWS(forgotten.execute_plain("commit"));
         CHECK_THROWS_AS(data->sql("insert into replies values (7)"), db::constraint_violation);
     }

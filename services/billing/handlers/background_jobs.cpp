@@ -3,6 +3,7 @@
 #include "handlers/on_events.hpp"
 #include "storage/cross_author_privacy_checks.hpp"
 #include "storage/ledger.hpp"
+#include "storage/listing_product_sync.hpp"
 #include "storage/order_maintenance.hpp"
 #include "storage/payments.hpp"
 #include "storage/promo_code_attempts.hpp"
@@ -60,7 +61,7 @@ async::task<void> update_unsettled_metrics(db::pool& db)
     const std::string help = "Age of the oldest payment or refund awaiting a provider response";
     static auto& payments = metrics::get_gauge(name, help, {{"what", "payments"}});
     static auto& refunds = metrics::get_gauge(name, help, {{"what", "refunds"}});
-    const auto oldest = co_await db.transact(oldest_unsettled_ages);
+    const auto oldest = co_await db.read_once(oldest_unsettled_ages);
     payments.set(static_cast<double>(oldest.payments.count()));
     refunds.set(static_cast<double>(oldest.refunds.count()));
 }
@@ -75,8 +76,8 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     daemon.subscriptions().on<events::course_structure_synced>(
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
     // A seat whose hold has ended is offered to the waitlist within 5 s, by these two together.
-    daemon.run_periodically(1s, "waiting", [&db] { return process_all_waitlists(db); });
-    daemon.run_periodically(2s, "expire", [&db] {
+    daemon.run_when(waitlist_has_entries, "waiting", [&db] { return process_all_waitlists(db); });
+    daemon.run_when(order_has_expired, "expire", [&db] {
         return run_in_batches(
             db, [](db::transaction& tx) { return expire_orders(tx, rows_per_transaction); });
     });
@@ -91,7 +92,9 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         "billing.listings", "billing.on_listings_changed", on_listings_changed{db});
     daemon.subscriptions().on<events::free_order_requested>(
         "billing.listings", "billing.on_free_order_requested", on_free_order_requested{db});
-    daemon.run_periodically(5s, "listings", [&db] { return sync_listings_and_eligibility(db); });
+    // The timer recovers from a lost listings_changed.
+    db.wake_when(listings_need_check,
+        daemon.run_periodically(15s, "listings", [&db] { return sync_listings_and_eligibility(db); }));
     daemon.run_periodically(30s, "requested-codes", [&db] { return create_requested_codes(db); });
     daemon.run_periodically(10s, "ledger", [&db] { return run_ledger_check(db); });
     daemon.run_periodically(10s, "unsettled", [&db] { return update_unsettled_metrics(db); });

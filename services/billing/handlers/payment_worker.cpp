@@ -1,8 +1,12 @@
 #include "handlers/payment_worker.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/poll_backoff.hpp"
 #include "domain/renewal_decision.hpp"
+#include "storage/missing_receipts.hpp"
+#include "storage/prepayment_final_receipts.hpp"
 #include "storage/renewals.hpp"
+#include "storage/saved_methods.hpp"
 
 #include "coursegate/db/transact_each.hpp"
 #include "coursegate/log/log.hpp"
@@ -17,7 +21,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t max_concurrent_calls = 32; // concurrent calls of this process
-constexpr auto idle_poll = 2s;                   // polls, because another instance may have stored due work
 constexpr auto busy_poll = 100ms;                // while max_concurrent_calls are running
 constexpr auto checkout_wait_timeout = 6s;
 
@@ -33,11 +36,18 @@ payment_worker::payment_worker(
     auto& lists = loops_.add("providers' lists", [this] { return reconcile_payments(); });
     for (const auto* loop : {&payments, &refunds, &lists})
         db_.on_commit(std::string(payments_topic), loop->waker());
-    loops_.add("receipts", [this] { return process_due_receipts(); });
+    auto& receipts = loops_.add("receipts", [this] { return process_due_receipts(); });
     auto& reversals = loops_.add("reversals", [this] { return process_due_reversals(); });
     db_.on_commit(std::string(reversals_topic), reversals.waker());
     auto& renewals = loops_.add("subscriptions", [this] { return process_due_subscriptions(); });
     db_.on_commit(std::string(subscriptions_topic), renewals.waker());
+
+    db_.wake_when(payment_is_due, payments.waker());
+    db_.wake_when(refund_is_due, refunds.waker());
+    db_.wake_when(final_receipt_is_due, receipts.waker());
+    db_.wake_when(receipt_check_is_due, receipts.waker());
+    db_.wake_when(subscription_is_due, renewals.waker());
+    db_.wake_when(method_release_is_due, renewals.waker());
 }
 
 payment_worker::~payment_worker() = default;
@@ -79,7 +89,7 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
             calls_.spawn("billing.payment", [this, p] { return poll_payment(p); });
         }
         if (due.empty())
-            co_return idle_poll;
+            co_return db::fallback_interval;
     }
     co_return busy_poll;
 }
@@ -149,7 +159,7 @@ async::task<std::chrono::microseconds> payment_worker::process_due_subscriptions
         calls_.spawn("billing.release_method", [this, one] { return release_method(one); });
     }
     co_await db::transact_each(db_, due, "could not advance a subscription", advance_subscription);
-    co_return due.empty() && releases.empty() ? std::chrono::microseconds(idle_poll) : 0us;
+    co_return due.empty() && releases.empty() ? std::chrono::microseconds(db::fallback_interval) : 0us;
 }
 
 // An idempotency key lasts a day and a restored backup forgets our calls, so each attempt begins with a search at the
@@ -199,7 +209,7 @@ async::task<std::chrono::microseconds> payment_worker::process_due_refunds()
             calls_.spawn("billing.refund", [this, one] { return send_refund(one); });
         }
         if (due.empty())
-            co_return idle_poll;
+            co_return db::fallback_interval;
     }
     co_return busy_poll;
 }
@@ -285,7 +295,7 @@ async::task<std::chrono::microseconds> payment_worker::process_due_receipts()
         const auto one = std::make_shared<const receipt_check>(std::move(c));
         calls_.spawn("billing.receipt_check", [this, one] { return poll_receipt_status(one); });
     }
-    co_return due.empty() && checks.empty() ? std::chrono::microseconds(idle_poll) : busy_poll;
+    co_return due.empty() && checks.empty() ? std::chrono::microseconds(db::fallback_interval) : busy_poll;
 }
 
 // A crash at any point: the receipt is taken again when its lease ends, and looked up before it is sent again.

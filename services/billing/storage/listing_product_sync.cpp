@@ -85,6 +85,14 @@ constexpr db::statement select_former_guest{"billing.order_of_former_guest", R"(
 
 } // namespace
 
+const db::due_condition listings_need_check{std::chrono::seconds(5), R"(
+    exists (select from billing.products p join billing.orders o using (product_id)
+      where p.is_restricted and p.happens_at > now() and o.state = 'paid' and o.total = 0)
+    or exists (select from billing.orders o join billing.products p using (product_id)
+      where o.state = 'open' and p.listed_by is not null)
+    or exists (select from billing.v_listings l left join billing.products p on p.product_id = l.item_id
+      where (l.is_on_sale and coalesce(l.sells_until > now(), true)) <> coalesce(p.state = 'on_sale', false)))"};
+
 void sync_listings(db::transaction& tx, std::int64_t course_id)
 {
     tx.exec(lock_listings);

@@ -16,4 +16,6 @@ void sync_listings(db::transaction& tx, std::int64_t course_id = 0);
 // such order.
 bool revoke_ineligible_order(db::transaction& tx);
 
+extern const db::due_condition listings_need_check;
+
 } // namespace coursegate::billing

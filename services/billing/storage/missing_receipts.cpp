@@ -43,6 +43,9 @@ fiscal_receipt read_fiscal_receipt(const pqxx::row& r)
 
 } // namespace
 
+const db::due_condition receipt_check_is_due{std::chrono::seconds(2),
+    "(select min(check_at) from billing.missing_receipts where status = 'pending') <= now()"};
+
 void track_missing_receipt(db::transaction& tx, const fiscal_receipt& r)
 {
     if (r.status != receipt_status::fine && !r.object_id.empty())

@@ -43,4 +43,6 @@ void save_receipt_status(db::transaction& tx, const base::uuid& receipt_id, rece
 // The receipts of an order that the seller has to issue: those that are canceled or were not requested.
 std::vector<fiscal_receipt> missing_receipts_of(db::transaction& tx, const base::uuid& order_id);
 
+extern const db::due_condition receipt_check_is_due;
+
 } // namespace coursegate::billing

@@ -103,6 +103,9 @@ events::envelope renewal_reminder_notification(
 
 } // namespace
 
+const db::due_condition order_has_expired{
+    std::chrono::seconds(2), "(select min(expires_at) from billing.orders where state = 'open') <= now()"};
+
 int expire_orders(db::transaction& tx, int limit)
 {
     const auto [from, to] = transition_for(order_trigger::timed_out);

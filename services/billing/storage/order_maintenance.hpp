@@ -27,4 +27,6 @@ void reassign_orders(db::transaction& tx, const base::uuid& from, const base::uu
 // identifies nobody.
 int purge_deleted_buyer_orders(db::transaction& tx, int years, int limit);
 
+extern const db::due_condition order_has_expired;
+
 } // namespace coursegate::billing

@@ -17,6 +17,7 @@ inline constexpr std::string_view service = "billing";
 
 // Applies to statements planned during the rest of the transaction. A new shop may sell thousands within a minute, and
 // a plan made for its first hundred orders scans them all at each purchase until PostgreSQL analyzes the table again.
+// A purchase reads everything by key, so the plans are kept, too.
 void prefer_index_scans(db::transaction& tx);
 
 // Of a row with the columns of billing.orders and `code`: the promo code, null without one.

@@ -16,8 +16,8 @@ BOOST_DESCRIBE_STRUCT(order, (),
 
 namespace {
 
-constexpr db::statement prefer_indexes{
-    "billing.plan_by_index", "select set_config('enable_seqscan', 'off', true)"};
+constexpr db::statement prefer_indexes{"billing.plan_by_index",
+    "select set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)"};
 
 constexpr db::statement select_order{"billing.order", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o where order_id = $1)"};
@@ -51,7 +51,7 @@ constexpr db::statement search_sold{"billing.search_orders", R"(
             and ($2 in (p.object_id, r.object_id) or p.payment_id = any ($7) or r.refund_id = any ($7))))
       and ($3::text is null or state = $3) and ($4::bigint = 0 or number < $4) and ($9::uuid is null or product_id = $9)
     order by number desc limit $5)",
-    false}; // planned per call, for search_matches()
+    db::plan_each_call}; // for search_matches()
 
 constexpr db::statement select_balance{
     "billing.order_balance", "select at_hand from billing.order_balance($1)"};

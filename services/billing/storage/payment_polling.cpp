@@ -190,6 +190,9 @@ bool record_and_check_test_mode(db::transaction& tx, const due_payment& p, const
 
 } // namespace
 
+const db::due_condition payment_is_due{
+    std::chrono::seconds(2), "(select min(look_at) from billing.payments) <= now()"};
+
 std::vector<due_payment> claim_due_payments(db::transaction& tx, const base::keyring& keys, int limit)
 {
     const auto [from, to] = transition_for(payment_trigger::requesting);

@@ -52,6 +52,10 @@ constexpr db::statement select_final_receipts{"billing.select_final_receipts", R
 
 } // namespace
 
+const db::due_condition final_receipt_is_due{std::chrono::seconds(2), R"(
+    (select min(look_at) from billing.second_receipts) <= now() or exists (select from billing.second_receipts s
+      join billing.products p using (product_id) where s.state = 'waiting' and p.happens_at <= now()))"};
+
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit)
 {
     if (const auto ripe = db::column<base::uuid>(tx.exec(lock_due_prepayments), "payment_id"); !ripe.empty())

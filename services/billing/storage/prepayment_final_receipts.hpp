@@ -35,4 +35,6 @@ struct final_receipt
 };
 std::vector<final_receipt> final_receipts_of(db::transaction& tx, const base::uuid& order_id);
 
+extern const db::due_condition final_receipt_is_due;
+
 } // namespace coursegate::billing

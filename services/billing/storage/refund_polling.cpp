@@ -66,6 +66,9 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
 
 } // namespace
 
+const db::due_condition refund_is_due{
+    std::chrono::seconds(2), "(select min(look_at) from billing.refunds) <= now()"};
+
 std::vector<due_refund> claim_due_refunds(db::transaction& tx, const base::keyring& keys, int limit)
 {
     std::vector<due_refund> out;

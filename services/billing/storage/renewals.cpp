@@ -209,6 +209,9 @@ void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s
 
 } // namespace
 
+const db::due_condition subscription_is_due{
+    std::chrono::seconds(2), "(select min(due_at) from billing.subscriptions) <= now()"};
+
 std::vector<base::uuid> claim_due_subscriptions(db::transaction& tx, int limit)
 {
     return db::column<base::uuid>(tx.exec(lease_subscriptions, limit), "subscription_id");

@@ -36,4 +36,6 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
 bool restore_renewal_payment(db::transaction& tx, const provider_account& a, const base::uuid& order_id,
     const provider_payment& listed);
 
+extern const db::due_condition subscription_is_due;
+
 } // namespace coursegate::billing

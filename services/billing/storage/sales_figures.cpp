@@ -34,7 +34,7 @@ constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
     from (select *, row_number() over (partition by list order by revenue desc, free_registrations desc, source) as place
       from sums) s
     left join billing.products p using (product_id) where list <> 'source' or place <= 20 order by place)",
-    false}; // planned for the length of the period
+    db::keep_custom_plan};
 
 // Views are stored by UTC day. A day belongs to the period that holds its noon.
 constexpr db::statement select_views_and_unpaid{"billing.views_and_unpaid", R"(

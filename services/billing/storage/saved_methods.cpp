@@ -36,6 +36,9 @@ constexpr db::statement delete_method{
 
 } // namespace
 
+const db::due_condition method_release_is_due{
+    std::chrono::seconds(2), "(select min(release_at) from billing.saved_methods) <= now()"};
+
 void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token)
 {
     if (!token.empty())

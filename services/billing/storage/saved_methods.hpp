@@ -29,4 +29,6 @@ struct due_release
 std::vector<due_release> claim_due_releases(db::transaction& tx, const base::keyring& keys, int limit);
 void delete_saved_method(db::transaction& tx, const base::uuid& payment_id);
 
+extern const db::due_condition method_release_is_due;
+
 } // namespace coursegate::billing

@@ -31,7 +31,8 @@ constexpr db::statement select_content_views{"billing.shown_parts", R"(
       from learning.v_structure s where s.course_id = c.course_id and not s.vanished and c.item_id is null
         and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)) x
     where c.product_id = any ($1)
-    order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first, c.lesson_id nulls first)"};
+    order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first, c.lesson_id nulls first)",
+    db::keep_plan()};
 
 constexpr db::statement select_module_views{"billing.shown_modules", R"(
     select s.module_title as title, array_agg(s.lesson_title order by s.lesson_position, s.lesson_id) as lessons,

@@ -200,6 +200,8 @@ bool close_ended_waitlists(db::transaction& tx)
 
 } // namespace
 
+const db::due_condition waitlist_has_entries{std::chrono::seconds(1), "exists (select from billing.waiting)"};
+
 bool process_waitlists(db::transaction& tx)
 {
     return !tx.exec(select_has_entries).empty() &&

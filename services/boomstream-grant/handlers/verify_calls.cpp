@@ -25,7 +25,7 @@ async::task<std::chrono::microseconds> workers::poll_unresolved()
         co_await probe_due_keys();
     if (what.buyers)
         co_await refresh_buyers();
-    co_return settings_.poll;
+    co_return idle_poll_.value_or(settings_.poll);
 }
 
 async::task<void> workers::retry_unknown_outcome_calls()

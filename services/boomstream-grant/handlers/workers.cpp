@@ -9,7 +9,9 @@
 #include "storage/free_videos.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/group_subscription_migration.hpp"
+#include "storage/provider_call_queue.hpp"
 #include "storage/shared_code_migration.hpp"
+#include "storage/unconfirmed_calls.hpp"
 
 #include <algorithm>
 
@@ -117,18 +119,26 @@ async::task<std::chrono::microseconds> workers::poll_queue(work_queue& s)
     const bool poll_now = steady::now() >= s.next_poll;
     if (poll_now)
         s.next_poll = steady::now() + poll;
-    bool more = true;
     if (!s.loop.was_woken() && !booked) { // one cheap query shows whether there is work
-        more = co_await has_pending_work(s.priority);
-        s.calls_may_wait = s.calls_may_wait || more;
+        const bool has_work = co_await has_pending_work(s.priority);
+        if (!has_work)
+            co_return idle_poll_.value_or(settings_.poll);
+        s.calls_may_wait = true;
     }
     else if (poll_now)
         s.calls_may_wait = true;
-    if (more)
-        more = co_await run_round(s);
+    const bool more = co_await run_round(s);
     if (more)
         co_return std::chrono::microseconds(0);
     co_return s.retry_in.count() > 0 ? std::min(s.retry_in, poll) : poll;
+}
+
+void workers::sleep_until_work_is_due()
+{
+    for (const auto* queue : {&fresh_, &backfill_})
+        db_.wake_when(work_is_pending(queue->priority), queue->loop.waker());
+    db_.wake_when(work_is_unresolved(), unresolved_.waker());
+    idle_poll_ = db::fallback_interval;
 }
 
 async::task<bool> workers::has_pending_work(call_priority priority)

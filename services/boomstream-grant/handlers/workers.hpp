@@ -74,7 +74,10 @@ public:
     async::task<void> request_daily_audits();
     async::task<void> migrate_shared_codes(); // every 15 s, see storage/shared_code_migration.hpp
     async::task<void> migrate_from_groups();  // every 15 s, see storage/group_subscription_migration.hpp
-    async::task<void> sync_video_metadata(); // every 5 s: lengths and posters, see storage/video_metadata.hpp
+    async::task<void> sync_video_metadata();  // lengths and posters, see storage/video_metadata.hpp
+
+    // Lets the pool check for work once a second, instead of each idle loop at `poll`. Call it before start().
+    void sleep_until_work_is_due();
 
 private:
     using steady = std::chrono::steady_clock;
@@ -144,6 +147,7 @@ private:
     video_provider& provider_;
     worker_settings settings_;
     settings_cache known_courses_;
+    std::optional<std::chrono::milliseconds> idle_poll_;
     async::loops loops_;
     work_queue fresh_, backfill_;
     async::loop& unresolved_;

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 
+#include <boost/algorithm/string/replace.hpp>
+
 namespace coursegate::boomstream_grant {
 
 using db::get;
@@ -40,7 +42,7 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
           and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
             and o.is_untried and o.buyer_id < b.buyer_id))))
       order by b.follows, b.due_at limit $4 for update of b skip locked) d)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
     select exists (select from dirty where lane = $1) or exists (select from catalog.v_courses c
@@ -286,6 +288,18 @@ void retry_blocked_calls(db::transaction& tx, std::int64_t course_id)
         tx.wake_after_commit(fresh_topic);
         tx.wake_after_commit(backfill_topic);
     }
+}
+
+db::due_condition work_is_pending(call_priority priority)
+{
+    const auto sql_for = [](call_priority p) {
+        return "(" +
+               boost::replace_all_copy(
+                   std::string(select_pending_work.sql), "$1", "'" + std::string(to_string(p)) + "'") +
+               ")";
+    };
+    static const auto fresh = sql_for(call_priority::fresh), backfill = sql_for(call_priority::backfill);
+    return {std::chrono::seconds(1), priority == call_priority::fresh ? fresh : backfill};
 }
 
 bool has_pending_work(db::transaction& tx, call_priority priority)

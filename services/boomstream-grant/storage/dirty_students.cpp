@@ -54,7 +54,7 @@ constexpr db::statement insert_dirty_course{"access.name_course", R"(
         (select from catalog.v_access_rules a where a.course_id = $1 and a.rule = 'always')
     ) concerned order by 1
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement bump_version{"access.raise_course_version",
     "insert into course_versions as v (course_id) values ($1) on conflict "
@@ -68,7 +68,7 @@ constexpr db::statement insert_dirty_unfinished{"access.name_unfinished", R"(
       from requests where state = 'pending' and at < now() - interval '10 seconds'
     ) unfinished group by user_id order by 1
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement insert_dirty_due{"access.name_due", R"(
     insert into dirty as d (user_id, lane) select user_id, 'fresh' from students where look_again_at <= now() order by 1
@@ -81,7 +81,7 @@ constexpr db::statement insert_dirty_stale{"access.name_stale", R"(
       where s.user_id is null or s.reconciled_at < now() - $1::bigint * interval '1 second'
       order by s.reconciled_at nulls first limit $2) stale order by 1
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement count_by_priority{"access.count_dirty", R"(
     select count(*) filter (where lane = 'fresh') as fresh,
@@ -100,6 +100,9 @@ int wake_workers_if_marked(db::transaction& tx, const pqxx::result& r, bool fres
 }
 
 } // namespace
+
+const db::due_condition student_is_due{
+    std::chrono::seconds(2), "(select min(look_again_at) from students) <= now()"};
 
 std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes)
 {

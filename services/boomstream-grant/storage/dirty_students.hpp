@@ -62,4 +62,6 @@ int mark_stale_dirty(db::transaction& tx, std::chrono::seconds age, int limit);
 // How many students wait per queue: {fresh, backfill}, counted up to 100,000.
 std::pair<int, int> count_dirty(db::transaction& tx);
 
+extern const db::due_condition student_is_due;
+
 } // namespace coursegate::boomstream_grant

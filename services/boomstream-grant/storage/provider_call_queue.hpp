@@ -84,6 +84,7 @@ void retry_blocked_calls(db::transaction& tx, std::int64_t course_id);
 
 // Whether this queue has a dirty student or a due call.
 bool has_pending_work(db::transaction& tx, call_priority priority);
+db::due_condition work_is_pending(call_priority priority); // the same, for pool::wake_when
 
 struct settlement_result
 {

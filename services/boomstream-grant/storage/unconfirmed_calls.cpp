@@ -96,6 +96,13 @@ bool acquire_list_permit(db::transaction& tx, const std::string& subscription)
     return tx.exec(take_slot, subscription).affected_rows() == 1;
 }
 
+db::due_condition work_is_unresolved()
+{
+    static const auto sql =
+        "(select calls or courses or buyers from (" + std::string(select_unresolved.sql) + ") work)";
+    return {std::chrono::seconds(1), sql};
+}
+
 unresolved_work find_unresolved_work(db::transaction& tx)
 {
     const auto r = tx.exec(select_unresolved);

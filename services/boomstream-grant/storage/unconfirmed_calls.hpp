@@ -9,6 +9,7 @@
 // list. An early list (read_from) can only confirm it. After asked_until, a buyer that is not listed stops the moves.
 #pragma once
 
+#include "coursegate/db/pool.hpp"
 #include "storage/provider_call_queue.hpp"
 
 #include <optional>
@@ -34,6 +35,7 @@ struct unresolved_work
     bool buyers = false;  // a request or a new buyer waits for data from Boomstream
 };
 unresolved_work find_unresolved_work(db::transaction& tx);
+db::due_condition work_is_unresolved(); // any of it, for pool::wake_when
 
 struct requeued_calls
 {

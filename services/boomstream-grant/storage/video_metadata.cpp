@@ -48,6 +48,10 @@ constexpr db::statement bump_version{"access.raise_media_version",
 
 } // namespace
 
+const db::due_condition video_metadata_is_due{std::chrono::seconds(4), R"(
+    (select min(ask_at) from media) <= now() or exists (select from media m
+      full join catalog.v_lesson_media v using (course_id, boom_media) where m.course_id is null or v.course_id is null))"};
+
 std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyring& keys)
 {
     tx.exec(add_attached);

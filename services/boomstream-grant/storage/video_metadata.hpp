@@ -36,4 +36,6 @@ struct stored_poster
 };
 void save_posters(db::transaction& tx, std::int64_t course_id, const std::vector<stored_poster>& posters);
 
+extern const db::due_condition video_metadata_is_due;
+
 } // namespace coursegate::boomstream_grant

@@ -30,7 +30,7 @@ constexpr db::statement select_other_sessions{"ctl.others_connected", R"(
     where datname = current_database() and (usename <> current_user or application_name = any ($1::text[])))"};
 constexpr db::statement count_people{"ctl.count_people",
     "select (select count(*) from accounts.users) as people, (select count(*) from catalog.courses) as courses",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_references{"ctl.references", R"(
     select coalesce(string_agg(format('alter table %s drop constraint %I;', conrelid::regclass, conname), ' '), '') as gone,
@@ -142,7 +142,7 @@ public:
                 : fmt::format("insert into {0} ({1}) overriding system value select {1} from "
                               "json_populate_recordset(null::{0}, $1::json)",
                       table_->name, table_->columns);
-        tx_.exec(db::statement{"ctl.load_rows", sql, false}, rows_ + "]");
+        tx_.exec(db::statement{"ctl.load_rows", sql, db::plan_each_call}, rows_ + "]");
         rows_.clear();
     }
 
@@ -164,7 +164,8 @@ void advance_transaction_ids(db::transaction& tx, const std::vector<std::string>
         latest += fmt::format(", (select max({}::text::bigint) from {})", db::get<std::string>(p, "field"),
             db::get<std::string>(p, "name"));
     const auto sql = fmt::format("select greatest({}) - pg_current_xact_id()::text::bigint as ahead", latest);
-    const auto ahead = db::get<std::int64_t>(tx.exec(db::statement{"ctl.ids_ahead", sql, false})[0], "ahead");
+    const auto ahead =
+        db::get<std::int64_t>(tx.exec(db::statement{"ctl.ids_ahead", sql, db::plan_each_call})[0], "ahead");
     if (ahead <= 0)
         return;
     // a block with an exception handler takes its own transaction id once it writes

@@ -14,9 +14,9 @@
 namespace coursegate::ctl {
 namespace {
 
-constexpr db::statement read_rows{"ctl.read_rows", "fetch 500 from stored", false};
+constexpr db::statement read_rows{"ctl.read_rows", "fetch 500 from stored", db::plan_each_call};
 constexpr db::statement read_large_rows{
-    "ctl.read_large_rows", "fetch 10 from stored", false}; // a row with a 5 MB file takes 10 MB
+    "ctl.read_large_rows", "fetch 10 from stored", db::plan_each_call}; // a row with a 5 MB file takes 10 MB
 
 std::string build_dump_header(db::transaction& tx, const std::vector<std::string>& schemas)
 {
@@ -28,7 +28,8 @@ std::string build_dump_header(db::transaction& tx, const std::vector<std::string
             "select json_object_agg(name, sha256 order by name collate \"C\")::text as names from {}.schema_migrations",
             schema);
         migrations += fmt::format(R"({}"{}":{})", migrations.empty() ? "" : ",", schema,
-            db::get<std::string>(tx.exec(db::statement{"ctl.migration_names", names, false})[0], "names"));
+            db::get<std::string>(
+                tx.exec(db::statement{"ctl.migration_names", names, db::plan_each_call})[0], "names"));
     }
     return fmt::format(R"({{"coursegate_dump":1,"keys":[{}],"migrations":{{{}}}}})", keys, migrations);
 }

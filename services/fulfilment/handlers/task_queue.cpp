@@ -1,5 +1,6 @@
 #include "handlers/task_queue.hpp"
 
+#include "storage/task_leases.hpp"
 #include "storage/worker_monitoring.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
@@ -20,7 +21,12 @@ constexpr std::chrono::microseconds liveness_poll = 10s;
 
 task_queue::task_queue(async::executor ex, db::pool& db) : executor_(ex), db_(db), loops_(ex)
 {
-    loops_.add("expired leases", [this] { return sweep_expired_leases(); });
+    const auto& leases = loops_.add("expired leases", [this] { return sweep_expired_leases(); });
+    db.wake_when(lease_or_retry_is_ending, leases.waker());
+    loops_.add("waiting workers", [this]() -> async::task<std::chrono::microseconds> {
+        wake_waiting_workers();
+        co_return work_poll;
+    });
     loops_.add("silent workers", [this] { return check_worker_liveness(); });
 }
 
@@ -85,7 +91,8 @@ async::task<std::chrono::microseconds> task_queue::sweep_expired_leases()
     };
     const auto at = co_await db_.transact(next);
     const auto now = base::now();
-    co_return at < now + work_poll ? std::max(base::duration(at - now), min_poll_delay) : work_poll;
+    co_return at < now + db::fallback_interval ? std::max(base::duration(at - now), min_poll_delay)
+                                               : db::fallback_interval;
 }
 
 async::task<std::chrono::microseconds> task_queue::check_worker_liveness()

@@ -125,6 +125,12 @@ std::optional<base::time_point> read_time(const pqxx::result& rows)
 
 } // namespace
 
+const db::due_condition lease_or_retry_is_ending{std::chrono::seconds(3), R"(
+    (select min(leased_until) from fulfilment.tasks where state = 'leased') <= now() + interval '3 seconds'
+    or exists (select from fulfilment.packages p where (select min(free_at) from fulfilment.tasks t
+      where t.package_id = p.package_id and t.state = 'waiting' and t.free_at > now() - interval '6 seconds')
+        <= now() + interval '3 seconds'))"};
+
 worker worker_of(const site::visitor& who, const std::string& name)
 {
     worker out;

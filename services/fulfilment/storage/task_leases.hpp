@@ -95,4 +95,6 @@ int reclaim_expired_leases(db::transaction& tx, int limit);
 // When the next lease runs out.
 std::optional<base::time_point> next_lease_expiry(db::transaction& tx);
 
+extern const db::due_condition lease_or_retry_is_ending;
+
 } // namespace coursegate::fulfilment

@@ -38,7 +38,7 @@ constexpr db::statement select_tasks{"fulfilment.tasks", R"(
       and ($5::uuid is null or worker_id = $5) and ($6::uuid is null or user_id = $6)
       and (not $7 or (state in ('waiting', 'leased') and due_at < now())) and ($8::bigint is null or number < $8)
     order by number desc limit $9)",
-    false};
+    db::keep_custom_plan};
 
 constexpr db::statement select_past_leases{"fulfilment.past_leases", R"(
     select coalesce(w.name, '') as worker, l.leased_at, l.ended_at, l.outcome, l.said

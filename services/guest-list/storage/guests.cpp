@@ -56,7 +56,7 @@ constexpr db::statement match_guests{"guests.recognise", R"(
     where g.guest_id = m.guest_id and g.user_id is null
       and (m.opens or ($2::uuid is null and g.address_of is distinct from m.user_id))
     returning g.guest_id, g.course_id, m.user_id, m.opens, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
-    false}; // planned per call
+    db::plan_each_call};
 
 constexpr db::statement delete_guest{"guests.remove", "delete from guests.guests where guest_id = $1"};
 

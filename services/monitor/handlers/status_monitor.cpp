@@ -45,12 +45,17 @@ status_monitor::status_monitor(
         .set(static_cast<double>(target.count()));
 }
 
+async::task<void> status_monitor::count_problems()
+{
+    auto body = [](db::transaction& tx) { return faults::read_by_course(tx, faults::everybody); };
+    update_problem_metrics(co_await db_.read_once(body));
+}
+
 async::task<void> status_monitor::check_components()
 {
     const bool has_site = co_await is_site_up();
     std::set<std::string> known;
     auto body = [&](db::transaction& tx) {
-        update_problem_metrics(faults::read_by_course(tx, faults::everybody));
         auto broken = find_failing_components(tx, target_);
         if (!has_site)
             broken.insert("site");

@@ -83,6 +83,10 @@ queue_bindings list_queue_bindings(const std::function<bool(const amqp::queue&)>
 
 } // namespace
 
+const db::due_condition log_has_new_events{std::chrono::seconds(2), R"(
+    (select seq from accounts.v_feed where (xid, seq) > ((select xid from monitor.place_in_log), (select seq from monitor.place_in_log))
+      order by xid, seq limit 1) is not null)"};
+
 bool is_bad_event_error(const std::exception& error)
 {
     constexpr auto data_exception = "22";

@@ -33,4 +33,6 @@ bool is_bad_event_error(const std::exception& error);
 // Skips the next event.
 void skip_next_event(db::transaction& tx);
 
+extern const db::due_condition log_has_new_events;
+
 } // namespace coursegate::monitor

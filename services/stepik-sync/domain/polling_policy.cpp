@@ -17,13 +17,18 @@ constexpr double open_page_seconds = 8;
 // If Stepik is too slow for even half of the budget, active students still get every fourth call.
 constexpr int max_sweep_calls_in_a_row = 3;
 
+double seconds_until_due(const watched_student& student)
+{
+    return (student.is_active ? min_poll_seconds : open_page_seconds) - student.read_ago;
+}
+
 // The student with the highest priority is read first; 0 means that it is too early.
 double priority_of(const watched_student& student)
 {
-    if (!student.is_active)
-        return student.read_ago < open_page_seconds ? 0 : student.read_ago * open_page_weight;
-    if (student.read_ago < min_poll_seconds)
+    if (seconds_until_due(student) > 0)
         return 0;
+    if (!student.is_active)
+        return student.read_ago * open_page_weight;
     return student.read_ago * (student.has_one_task_left ? last_task_weight : 1);
 }
 
@@ -162,6 +167,21 @@ polling_plan plan_calls(const std::vector<course_demand>& courses, const polling
     while (left > 0 && planner.add_call())
         --left;
     return std::move(planner.plan);
+}
+
+double seconds_until_next_call(
+    const std::vector<course_demand>& courses, const polling_plan& plan, double limit)
+{
+    for (const auto& course : courses) {
+        const auto planned_pages = std::ranges::count_if(plan.calls, [&](const planned_call& call) {
+            return call.course_id == course.course_id && !call.stepik_user_id;
+        });
+        if (course.due_pages > planned_pages || !course.due_inactive.empty())
+            return 0;
+        for (const auto& student : course.watched)
+            limit = std::min(limit, seconds_until_due(student));
+    }
+    return std::max(0.0, limit);
 }
 
 } // namespace coursegate::stepik_sync

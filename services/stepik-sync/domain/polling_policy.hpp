@@ -84,4 +84,8 @@ struct polling_plan
 polling_plan plan_calls(const std::vector<course_demand>& courses, const polling_budget& budget,
     const polling_rotation& rotation, double now);
 
+// How long after `plan` another plan would find nothing to do in `courses`, at most `limit`.
+double seconds_until_next_call(
+    const std::vector<course_demand>& courses, const polling_plan& plan, double limit);
+
 } // namespace coursegate::stepik_sync

@@ -88,7 +88,7 @@ async::task<bool> on_sweep_page_due::read_page(
         record_sweep_metric("good", saved.sweep_took);
     if (claim.was_unhealthy)
         co_await watch_->record_success(course_id);
-    else if (saved.sweep_ended)
+    else if (saved.sweep_ended && claim.page > 1) // after the first page, fetch_course_info() does it
         co_await watch_->evaluate_health(course_id);
     co_return true;
 }

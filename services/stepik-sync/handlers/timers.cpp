@@ -1,5 +1,7 @@
 #include "handlers/timers.hpp"
 
+#include <atomic>
+
 namespace coursegate::stepik_sync {
 
 using namespace std::chrono_literals;
@@ -7,19 +9,29 @@ using steady = std::chrono::steady_clock;
 
 constexpr auto follower_poll_interval = 2s; // an instance that does not lead asks for the lease this often
 
-void start_timers(runtime::daemon& daemon, const timer_targets& t, std::chrono::seconds sweep_every)
+struct schedule_state
+{
+    schedule_report last;
+    steady::time_point next_tick;
+    std::atomic<bool> is_woken = false;
+};
+
+void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::chrono::seconds sweep_every)
 {
     // Sweeps may be seconds apart (demonstrations, tests); then a one-second delay would be noticeable.
     const std::chrono::milliseconds beat = sweep_every < 10s ? 500ms : 1000ms;
-    const auto next_tick = std::make_shared<steady::time_point>();
-    daemon.run_periodically(beat, "schedule", [t, &daemon, next_tick]() -> async::task<void> {
-        if (steady::now() < *next_tick)
-            co_return;
-        const auto report = co_await t.schedule.tick(daemon.background());
-        if (report.is_leader)
-            t.people.start(daemon.background(), report.is_budget_used_up);
-        else
-            *next_tick = steady::now() + follower_poll_interval;
+    const auto state = std::make_shared<schedule_state>();
+    daemon.database().on_commit(schedule_topic, [state] { state->is_woken = true; });
+    daemon.run_periodically(beat, "schedule", [t, &daemon, state]() -> async::task<void> {
+        if (state->is_woken.exchange(false) || steady::now() >= state->next_tick) {
+            state->last = co_await t.schedule.tick(daemon.background());
+            const std::chrono::duration<double> idle(state->last.idle_seconds);
+            state->next_tick =
+                steady::now() +
+                (state->last.is_leader ? std::chrono::ceil<steady::duration>(idle) : follower_poll_interval);
+        }
+        if (state->last.is_leader)
+            t.people.start(daemon.background(), state->last.is_budget_used_up);
     });
     daemon.run_periodically(10s, "course-health", [&watch = t.watch] { return watch.evaluate_all(); });
     daemon.run_periodically(

@@ -1,7 +1,7 @@
 // The daemon's timers: the schedule, the health check of each connection, and the cleanup.
 #pragma once
 
-#include "coursegate/runtime/daemon.hpp"
+#include "coursegate/runtime/slice_daemon.hpp"
 #include "handlers/connection_monitor.hpp"
 #include "handlers/poller.hpp"
 #include "handlers/student_lookups.hpp"
@@ -19,6 +19,6 @@ struct timer_targets
     lookup_store& students;
     email_store& emails;
 };
-void start_timers(runtime::daemon& daemon, const timer_targets& t, std::chrono::seconds sweep_every);
+void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::chrono::seconds sweep_every);
 
 } // namespace coursegate::stepik_sync

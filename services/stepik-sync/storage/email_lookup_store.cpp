@@ -84,7 +84,7 @@ email_store::email_store(db::pool& pool, std::chrono::seconds sweep_every)
 async::task<void> email_store::enqueue_new_accounts()
 {
     const auto body = [](db::transaction& tx) { tx.exec(enqueue_accounts, std::optional<std::int64_t>()); };
-    co_await pool_.transact(body);
+    co_await pool_.autocommit(body);
 }
 
 async::task<std::optional<email_claim>> email_store::claim_next_lookup()

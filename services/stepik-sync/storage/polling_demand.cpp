@@ -63,7 +63,8 @@ constexpr db::statement select_student_demand{"learning.student_demand", R"(
         where c.progress_source = 'student_tokens' and r.course_id = c.course_id and not r.is_active
           and r.read_ago >= greatest(t.seconds * r.poll_backoff, $5::int)
         order by r.read_ago / r.poll_backoff desc limit $3::int) i) s
-    where s.place <= $3::int order by s.place)"};
+    where s.place <= $3::int order by s.place)",
+    db::keep_custom_plan};
 
 pqxx::result query_due_students(db::transaction& tx, const polled_courses& courses, int of_each_kind)
 {
@@ -85,9 +86,12 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
         const auto id = db::get<std::int64_t>(row, "course_id");
         const auto own = db::get_optional<int>(row, "sweep_seconds");
         const int interval = sweep_interval(own ? own : setting, db::get<double>(row, "idle_for"));
-        const bool is_due = db::get<bool>(row, "is_requested") ||
-                            db::get_optional<double>(row, "swept_ago").value_or(0) >= interval;
-        out[id] = {read_course(row, id), interval, is_due && db::get<bool>(row, "may_sweep")};
+        const bool is_requested = db::get<bool>(row, "is_requested");
+        const double due_in =
+            is_requested ? 0
+                         : std::max(0.0, interval - db::get_optional<double>(row, "swept_ago").value_or(0));
+        const bool begins = due_in == 0 && db::get<bool>(row, "may_sweep");
+        out[id] = {read_course(row, id), interval, begins, begins && !is_requested ? interval : due_in};
     }
     return out;
 }

@@ -18,6 +18,7 @@ struct polled_course
     course_row course;
     int sweep_seconds = 0; // the interval that applies now
     bool is_sweep_due = false;
+    double next_sweep_in = 0; // seconds, if a due sweep begins now; 0 while one is requested or overdue
 };
 using polled_courses = std::map<std::int64_t, polled_course>; // by id
 

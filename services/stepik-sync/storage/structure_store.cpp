@@ -8,6 +8,7 @@
 #include "coursegate/outbox/outbox.hpp"
 #include "domain/sweep_plan.hpp"
 #include "storage/course_row_parsing.hpp"
+#include "storage/sweep_store.hpp"
 
 namespace coursegate::stepik_sync {
 
@@ -288,6 +289,7 @@ async::task<structure_change> structure_store::save_structure(
         tx.exec(lessons_read, course_id, shown, claim.claimed_at);
         if (facts.rating)
             tx.exec(record_rating, course_id, facts.rating->average, facts.rating->reviews);
+        tx.wake_after_commit(schedule_topic);
         tx.exec(structure_done, course_id, claim.claimed_at, facts.mark, facts.learners_count, opaque,
             static_cast<std::int64_t>(every.count()), facts.learners_group, change.vanished_steps);
 
@@ -327,7 +329,7 @@ async::task<void> structure_store::save_course_info(std::int64_t course_id, std:
     const auto body = [&](db::transaction& tx) {
         tx.exec(update_course_info, course_id, learners_count, mark, learners_group);
     };
-    co_await pool_.transact(body);
+    co_await pool_.autocommit(body);
 }
 
 } // namespace coursegate::stepik_sync

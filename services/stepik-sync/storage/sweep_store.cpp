@@ -19,10 +19,12 @@ namespace {
 
 constexpr const char* service = "stepik-sync";
 constexpr const char* lease_name = "schedule";
+// An idle leader still renews its lease, and notices what other processes have stored, such as an open page.
+constexpr double max_idle_seconds = 3;
 
 // ---- the schedule -----------------------------------------------------------------------------------------
 
-// What is due besides sweeps, in one statement, because it runs every second and mostly finds nothing.
+// What is due besides sweeps, in one statement, because it runs in every tick and mostly finds nothing.
 //   structure  never read or due, and not claimed; a lost message is sent again after 2 min
 //   stuck      a sweep without progress
 //   request    an unanswered "Refresh progress": its message is a dead letter
@@ -290,6 +292,7 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
         return;
     tx.exec(insert_pages, claim.sweep_id, scheduled + 1, wanted);
     tx.exec(extend_sweep, claim.sweep_id, wanted);
+    tx.wake_after_commit(schedule_topic);
     // Beyond the expected end, pages are discovered one by one. Each takes the place of the page before it,
     // because waiting for the next plan would limit the sweep to one page a second.
     if (wanted == scheduled + 1)
@@ -349,6 +352,12 @@ struct schedule_run
         for (const auto& [course_id, count] : pages)
             out.pages_retried += publish_due_pages(tx, course_id, count, term, {});
         out.is_budget_used_up = std::ssize(plan.calls) >= demand.budget.available_calls();
+        // `demand` omits the calls in progress, and whatever the budget has no room for.
+        if (out.is_budget_used_up || demand.budget.pages_in_flight + demand.budget.polls_in_flight > 0)
+            return;
+        out.idle_seconds = seconds_until_next_call(demand.courses, plan, max_idle_seconds);
+        for (const auto& [course_id, course] : courses)
+            out.idle_seconds = std::min(out.idle_seconds, course.next_sweep_in);
     }
 
     void reschedule_stalled_sweep(const pqxx::row& row)

@@ -45,6 +45,9 @@ struct page_saved
     std::chrono::duration<double> sweep_took{0};
 };
 
+// For transaction::wake_after_commit: a sweep or one of its pages has become due.
+inline constexpr const char* schedule_topic = "learning.schedule";
+
 struct schedule_report
 {
     bool is_leader = false;
@@ -55,6 +58,7 @@ struct schedule_report
     int requests_expired = 0;
     std::vector<planned_poll> readings{}; // for the caller to make
     bool is_budget_used_up = false;
+    double idle_seconds = 0; // until another tick is needed, unless a commit names schedule_topic
 };
 
 class sweep_store

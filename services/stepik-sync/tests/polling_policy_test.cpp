@@ -117,3 +117,18 @@ TEST_CASE("a plan has only as many calls as the budget can make soon", "[polling
     CHECK(planned({0.25, 64}) == 3);
     CHECK(planned({10'000, 2}) == 508);
 }
+
+TEST_CASE("the next plan waits until a student is due, but not while a page or an inactive student is left")
+{
+    const polling_plan one_page{{{5}}, {}};
+    CHECK(seconds_until_next_call({}, {}, 10) == 10);
+    CHECK(seconds_until_next_call({{5, 1}}, one_page, 10) == 10);
+    CHECK(seconds_until_next_call({{5, 2}}, one_page, 10) == 0);
+    CHECK(seconds_until_next_call({{5, 1}, {6, 1}}, one_page, 10) == 0);
+    CHECK(seconds_until_next_call({{5, 0, {7}}}, {}, 10) == 0);
+
+    const watched_student active{7, 1}, overdue{8, 4}, with_open_page{9, 1, false};
+    CHECK(seconds_until_next_call({{5, 0, {}, {with_open_page}}}, {}, 10) == 7);
+    CHECK(seconds_until_next_call({{5, 0, {}, {with_open_page, active}}}, {}, 10) == 2);
+    CHECK(seconds_until_next_call({{5, 0, {}, {active, overdue}}}, {}, 10) == 0);
+}

@@ -12,6 +12,7 @@
 #include "storage/membership_queue.hpp"
 #include "storage/notification_requests.hpp"
 #include "storage/sender_identities.hpp"
+#include "storage/sign_in_alerts.hpp"
 
 #include "coursegate/runtime/account_hooks.hpp"
 
@@ -38,7 +39,7 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     runtime::register_account_hooks(daemon, {.merge = join, .erase = forget, .changed = greet});
 
     using namespace std::chrono_literals;
-    daemon.run_periodically(5s, "tell_ways_in", [&ctx] { return notify_sign_in_changes(ctx); });
+    daemon.run_when(sign_in_alert_exists, "tell_ways_in", [&ctx] { return notify_sign_in_changes(ctx); });
     daemon.run_periodically(15s, "watch_incidents", [&ctx] { return watch_incidents(ctx); });
     daemon.run_periodically(15s, "count_what_waits", [&ctx] { return update_backlog_metrics(ctx); });
     daemon.run_periodically(1min, "send_automatic_letters", [&ctx] { return send_automated_messages(ctx); });

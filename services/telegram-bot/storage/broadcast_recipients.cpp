@@ -36,7 +36,7 @@ constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
         or exists (select from accounts.contacts_among(array[e.user_id], false, $3::bigint[], 'user/' || $5::uuid))
       then e.user_id end, coalesce(e.course_id, ($3::bigint[])[1]), $5) f
     left join lateral telegram.next_lesson_of(e.user_id, coalesce(e.course_id, ($3::bigint[])[1])) l on true)",
-    false};
+    db::keep_custom_plan};
 
 constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     select c.course_id, coalesce(case when k.is_student or k.is_contact or $4::boolean
@@ -66,7 +66,7 @@ constexpr db::statement select_recipients{"telegram.choose_recipients", R"(
       coalesce(occasion, '') as occasion
     from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) a where not $7 or outcome is null
     order by a.outcome is null, bot = '', nullif(chat_id, 0), user_id)",
-    false};
+    db::plan_each_call};
 
 // Storing a recipient costs more than choosing one, so a large audience is stored in batches, each far below the
 // statement timeout.
@@ -111,7 +111,7 @@ constexpr db::statement update_routes{"telegram.route_recipients", R"(
     cross join lateral telegram.personalization_data(f.user_id, f.course_id, $4) x
     left join lateral (select * from telegram.next_lesson_of(f.user_id, f.course_id) where $9) l on true
     order by f.place)",
-    false};
+    db::plan_each_call};
 
 // The first conditions only spare most recipients the call of delivery_route().
 constexpr db::statement withdraw_unwanted{"telegram.withdraw_unwanted", R"(
@@ -125,7 +125,7 @@ constexpr db::statement withdraw_unwanted{"telegram.withdraw_unwanted", R"(
         and m.state = 'waiting' and m.taken_by is null returning d.place)
     update telegram.broadcast_recipients set outcome = 'declined'
     where broadcast_id = $1 and place = any (array(select place from dropped)))",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_headers{"telegram.select_headers", R"(
     select n.email, f.reply_to, u.token

@@ -31,7 +31,7 @@ constexpr db::statement insert_draft{"telegram.draft_broadcast", R"(
 
 constexpr db::statement select_one{"telegram.broadcast_by_id",
     "select * from telegram.broadcasts b, telegram.broadcast_summary(b.broadcast_id) where b.broadcast_id = $1",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_last{"telegram.last_broadcasts", R"(
     select * from (select * from telegram.broadcasts
@@ -39,7 +39,7 @@ constexpr db::statement select_last{"telegram.last_broadcasts", R"(
         and telegram.has_rights($4, required))
       order by state = 'scheduled' desc, coalesce(send_at, created_at) desc, broadcast_id limit $2 offset $3) b, telegram.broadcast_summary(b.broadcast_id)
     order by b.state = 'scheduled' desc, coalesce(b.send_at, b.created_at) desc, b.broadcast_id)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_has_rights{"telegram.has_rights_for_broadcast",
     "select from telegram.broadcasts where broadcast_id = $1 and telegram.has_rights($2, required)"};
@@ -70,7 +70,7 @@ constexpr db::statement withdraw{"telegram.withdraw_broadcast", R"(
     update telegram.messages m set state = 'dropped', done_at = now()
     where m.state = 'waiting' and m.taken_by is null and m.bot = any (array(select distinct bot from open))
       and m.key = any (array(select 'broadcast/' || $1::uuid || '/' || chat_id from open)))",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_active{"telegram.select_active", R"(
     with due as (update telegram.broadcasts set state = 'accepted', started_at = now()
@@ -100,14 +100,14 @@ constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
     left join lateral (select case when problem = 'withdrawn' then 'dropped' else state end as state,
         due_at <= now() or tries > 0 as due
       from telegram.mail_queue where letter_id = r.letter_id limit 1) q on true)",
-    false};
+    db::plan_each_call};
 
 // ANY finds the rows by their positions; the join alone would read the whole list.
 constexpr db::statement update_recipient_outcomes{"telegram.update_recipient_outcomes", R"(
     update telegram.broadcast_recipients r set outcome = o.outcome
     from unnest($2::bigint[], $3::text[]) as o (place, outcome)
     where r.broadcast_id = $1 and r.place = any ($2::bigint[]::int[]) and r.place = o.place::int)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement update_progress{"telegram.update_progress", R"(
     update telegram.broadcasts set state = $2, queued = $3, settled = $4, sent = $5, gone = $6,

@@ -48,7 +48,7 @@ constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels"
     with adders as (update channels set added_by = null where course_id is not null
         and added_by in (select telegram_id from accounts.v_left_chats l where l.left_at >= coalesce(admin_since, created_at)))
     delete from channels where course_id is null and checked_at < now() - interval '30 days')",
-    false};
+    db::plan_each_call};
 
 // $1: the courses that the visitor sees, null for all. The person who has added the bot to a channel of somebody
 // else's course learns nothing of that course.

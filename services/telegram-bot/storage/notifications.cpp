@@ -147,6 +147,12 @@ std::vector<notification_delays> publish_sent_events(
 
 } // namespace
 
+const db::due_condition subscriber_is_scheduled{
+    std::chrono::seconds(2), "(select min(due_at) from telegram.listeners) <= now() + interval '2 seconds'"};
+
+const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
+    "exists (select from telegram.notices where channel = 'telegram' and state = 'waiting')"};
+
 void record_unlock(db::transaction& tx, const new_unlock& o)
 {
     wake_subscriber(tx, o.user_id, !o.is_backfill, o.is_backfill ? summary_delay : batch_delay);

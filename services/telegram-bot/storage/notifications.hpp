@@ -125,4 +125,7 @@ struct notification_backlog
 };
 notification_backlog count_notification_backlog(db::transaction& tx);
 
+extern const db::due_condition notification_awaits_outcome;
+extern const db::due_condition subscriber_is_scheduled;
+
 } // namespace coursegate::telegram_bot

@@ -29,7 +29,7 @@ constexpr db::statement insert_messages{"telegram.insert_messages", R"(
         and key = g.edits_key and state in ('waiting', 'sending') limit 1) t on true
     order by g.place
     on conflict (bot, key) do nothing)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement drop_earlier_changes{"telegram.drop_earlier_changes", R"(
     update messages m set state = 'dropped', done_at = now(),
@@ -39,13 +39,13 @@ constexpr db::statement drop_earlier_changes{"telegram.drop_earlier_changes", R"
     join messages n on n.bot = g.bot and n.key = g.key and n.state in ('waiting', 'sending')
     where m.bot = n.bot and m.chat_id = n.chat_id and m.done_at is null and m.state = 'waiting'
       and m.id < n.id and (m.edits_message = n.edits_message or m.edits_key = n.edits_key))",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement update_quiet{"telegram.update_quiet",
-    "update messages set quiet_from = $3, quiet_until = $4 where bot = $1 and key = $2", false};
+    "update messages set quiet_from = $3, quiet_until = $4 where bot = $1 and key = $2", db::plan_each_call};
 
 constexpr db::statement update_until{
-    "telegram.send_until", "update messages set until = $3 where bot = $1 and key = $2", false};
+    "telegram.send_until", "update messages set until = $3 where bot = $1 and key = $2", db::plan_each_call};
 
 // The placeholder for the URL in the body. No user text can match it as a JSON value, including the quotes.
 const std::string placeholder_url = "https://sealed.invalid/";

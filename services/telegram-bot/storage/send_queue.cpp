@@ -49,7 +49,7 @@ constexpr db::statement claim_messages{"telegram.claim_messages", R"(
       m.unsure_at is not null as was_unsure, m.key, coalesce(m.secret_box, ''::bytea) as secret_box,
       coalesce(m.edits_message,
         (select t.message_id from messages t where t.bot = m.bot and t.key = m.edits_key), 0) as edits)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement pace_chats{"telegram.pace_chats", R"(
     insert into chats as c (bot, chat_id, is_group, paced_until)
@@ -75,7 +75,7 @@ constexpr db::statement select_next{"telegram.next_message", R"(
       where bot = m.bot and chat_id = m.chat_id limit 1) c on true
     where (select true from messages o where o.bot = m.bot and o.chat_id = m.chat_id
         and o.done_at is null and o.state = 'sending' limit 1) is null)", // the end of that call wakes us
-    false};
+    db::plan_each_call};
 
 constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
     update messages m set state = g.state, message_id = coalesce(nullif(g.message_id, 0), m.message_id),
@@ -88,7 +88,7 @@ constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
         $8::boolean[], $9::bigint[])
       as g (id, state, message_id, failure, has_failed, is_unsure, is_new, chat_id)
     where m.id = g.id and m.taken_by = $1 and m.state = 'sending')",
-    false};
+    db::plan_each_call};
 
 // If an edit was sent as a new message, later edits apply to the new message.
 constexpr db::statement adopt{"telegram.adopt_message", R"(
@@ -108,7 +108,7 @@ constexpr db::statement pause_bot_until{"telegram.close_bot",
 constexpr db::statement release_claimed{"telegram.release_claimed", R"(
     update messages set state = 'waiting', taken_by = null, taken_until = null
     where bot = $1 and done_at is null and state = 'sending' and taken_by = $2 and not id = any ($3::bigint[]))",
-    false};
+    db::plan_each_call};
 
 // An edit is idempotent, so it is simply retried and never counts as unsure.
 constexpr db::statement update_orphaned{"telegram.settle_lost_messages", R"(
@@ -121,33 +121,34 @@ constexpr db::statement update_orphaned{"telegram.settle_lost_messages", R"(
           where t.bot = o.bot and t.key = o.edits_key), 0) <> 0 as is_change
       from messages o where o.done_at is null and o.state = 'sending' and o.taken_until < now()) l
     where m.id = l.id and m.state = 'sending' and m.taken_until < now())",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement postpone_for_quiet_hours{"telegram.postpone_for_quiet_hours",
     "update messages set not_before = quiet_until where done_at is null and lane = 1 and state = 'waiting'"
     " and quiet_from <= now() and quiet_until > greatest(now(), not_before)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement drop_late{"telegram.drop_late_messages",
     "update messages set state = 'dropped', done_at = now(), failure = 'notification expired'"
     " where done_at is null and lane = 1 and state = 'waiting' and until <= now()",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement count_by_priority{"telegram.count_messages", R"(
     select lane, count(*) as waiting,
       coalesce(extract(epoch from now() - min(greatest(not_before, created_at))), 0)::bigint as oldest
     from messages where done_at is null and not exists
       (select from bots b where b.name = bot and b.named_at < now() - interval '25 minutes') group by lane)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement delete_old_messages{"telegram.delete_old_messages",
-    "delete from messages where created_at < now() - interval '30 days' and done_at is not null", false};
+    "delete from messages where created_at < now() - interval '30 days' and done_at is not null",
+    db::plan_each_call};
 
 // The poll interval for a paused bot, or a bot without a rate limit.
 constexpr std::chrono::seconds slow_poll_interval{1};
-// The poll interval while no message waits. A commit of this instance wakes the sender; the poll finds what a
-// dead instance left.
-constexpr std::chrono::seconds idle_poll_interval{4};
+// The poll interval while no message waits. A commit of this instance wakes the sender; message_is_pending
+// finds what a dead instance left.
+constexpr std::chrono::seconds idle_poll_interval{30};
 
 // For how long from now the bot's allowance is used up, and for how long the bot is paused.
 std::pair<microseconds, microseconds> lock_bot_rate_limit(db::transaction& tx, const std::string& bot)
@@ -162,6 +163,9 @@ std::pair<microseconds, microseconds> lock_bot_rate_limit(db::transaction& tx, c
 }
 
 } // namespace
+
+const db::due_condition message_is_pending{
+    std::chrono::seconds(4), "exists (select from messages where done_at is null)"};
 
 std::size_t lock_bot_capacity(
     db::transaction& tx, const std::string& bot, const rate_limits& l, std::size_t limit)

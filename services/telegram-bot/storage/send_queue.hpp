@@ -94,4 +94,6 @@ std::vector<queue_size> queue_sizes_by_priority(db::transaction& tx);
 
 void purge_old_messages(db::transaction& tx);
 
+extern const db::due_condition message_is_pending;
+
 } // namespace coursegate::telegram_bot

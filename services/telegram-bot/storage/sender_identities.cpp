@@ -24,7 +24,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     left join chats c on c.bot = i.bot and c.chat_id = i.chat_id
     left join dialogues d on d.bot = i.bot and d.chat_id = i.chat_id and d.expires_at > now()
     order by i.place)",
-    false};
+    db::plan_each_call};
 
 // Sorted, like every write of several rows, so that two instances can't deadlock.
 constexpr db::statement upsert_people{"telegram.upsert_people", R"(
@@ -46,7 +46,7 @@ constexpr db::statement upsert_chats{"telegram.upsert_chats", R"(
 constexpr db::statement select_deleted_users{"telegram.select_deleted_users",
     "select user_id from listeners l where ($1::uuid is null or l.user_id = $1)"
     " and not exists (select from accounts.v_students s where s.user_id = l.user_id) limit 1000",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement delete_unlocks{
     "telegram.delete_unlocks", "delete from openings where user_id = any ($1::uuid[])"};
@@ -97,7 +97,7 @@ constexpr db::statement update_gift_receivers{"telegram.update_gift_receivers", 
     update gift_calls c set user_id = null, message = ''
     where user_id is not null and ($1::uuid is null or user_id = $1)
       and not exists (select from accounts.v_students s where s.user_id = c.user_id))",
-    false};
+    db::plan_each_call};
 
 // Every message to a person advances their chat's paced_until, so that column shows the last contact.
 constexpr db::statement delete_unlinked_users{"telegram.delete_unlinked_users", R"(
@@ -105,7 +105,7 @@ constexpr db::statement delete_unlinked_users{"telegram.delete_unlinked_users", 
       and not exists (select from accounts.v_students s where s.telegram_id = p.telegram_id)
       and not exists (select from bots b join chats c on c.bot = b.name and c.chat_id = p.telegram_id
       where c.paced_until > now() - interval '30 days'))",
-    false};
+    db::plan_each_call};
 
 // As find_student_by_telegram does it, for many at once.
 std::optional<student> student_from_row(const pqxx::row& r, std::int64_t telegram_id)

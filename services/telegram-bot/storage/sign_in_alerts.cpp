@@ -22,6 +22,9 @@ constexpr db::statement select_new_link{"telegram.find_new_link",
 
 } // namespace
 
+const db::due_condition sign_in_alert_exists{
+    std::chrono::seconds(5), "exists (select from accounts.v_way_in_notices)"};
+
 std::optional<recent_link> find_recent_account_link(db::transaction& tx, const base::uuid& user_id)
 {
     const auto rows = tx.exec(select_new_link, user_id);

@@ -39,4 +39,6 @@ struct recent_link
 };
 std::optional<recent_link> find_recent_account_link(db::transaction& tx, const base::uuid& user_id);
 
+extern const db::due_condition sign_in_alert_exists;
+
 } // namespace coursegate::telegram_bot

@@ -17,7 +17,7 @@ constexpr db::statement insert_updates{"telegram.store_updates", R"(
         where w.bot = $1 and w.chat_id = g.chat_id and w.handled_at is null) then $5 end as taker) f
     on conflict (bot, update_id) do nothing
     returning update_id, taken_by is not null as is_taken)",
-    false};
+    db::plan_each_call};
 
 // Claims are serialised, so that each sees the earlier ones and two instances never hold updates of the same
 // chat. (The constant is arbitrary: "tg_turns" as a number.)
@@ -38,7 +38,7 @@ constexpr db::statement claim_updates{"telegram.claim_updates", R"(
             and o.handled_at is null and o.taken_until > now() limit 1) is null
         order by u.bot, u.chat_id, u.update_id limit $5))
     returning bot, update_id, chat_id, body, tries, received_at)",
-    false};
+    db::plan_each_call};
 
 // Here and below the condition on `chat_id` is redundant, but it lets the query use the index of waiting
 // updates.
@@ -66,7 +66,7 @@ constexpr db::statement finish{"telegram.finish_updates", R"(
       and u.handled_at is null
     returning u.bot, u.update_id, exists (select from updates n where n.bot = u.bot
         and n.chat_id = u.chat_id and n.handled_at is null and n.taken_by is null) as more)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement count_waiting{"telegram.count_updates", R"(
     select count(*) as waiting,
@@ -74,9 +74,12 @@ constexpr db::statement count_waiting{"telegram.count_updates", R"(
     from updates where handled_at is null)"};
 
 constexpr db::statement delete_old_updates{"telegram.delete_old_updates",
-    "delete from updates where received_at < now() - interval '2 days'", false};
+    "delete from updates where received_at < now() - interval '2 days'", db::plan_each_call};
 
 } // namespace
+
+const db::due_condition update_is_pending{
+    std::chrono::seconds(1), "exists (select from updates where handled_at is null)"};
 
 stored_updates store_updates(db::transaction& tx, const std::string& bot, const std::vector<new_update>& all,
     const std::string& claim_owner)

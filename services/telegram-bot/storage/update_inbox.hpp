@@ -99,4 +99,6 @@ inbox_size measure_inbox_backlog(db::transaction& tx);
 // Deletes updates older than two days: Telegram no longer repeats them, and people no longer ask about them.
 void purge_old_updates(db::transaction& tx);
 
+extern const db::due_condition update_is_pending;
+
 } // namespace coursegate::telegram_bot

@@ -206,7 +206,8 @@ std::string reply::error_summary() const
 struct running_gateway::impl
 {
     impl(std::optional<course_settings> environment, bool play_others)
-        : database(gateway_test_schema(play_others)), keys(test_keys()), db(loop.get_executor(), with_db_limits(database.settings_as("web-gateway"))),
+        : database(gateway_test_schema(play_others)), keys(test_keys()),
+          db(loop.get_executor(), with_db_limits(database.settings_as("web-gateway"))),
           listener(loop.get_executor(), database.settings_as("web-gateway")), feed(loop.get_executor(), db),
           from_environment(db, keys, environment),
           parts(loop.get_executor(), db, keys, feed, base::secret(token), std::move(environment)),

@@ -2,6 +2,7 @@
 
 #include "storage/deliveries.hpp"
 #include "storage/event_log.hpp"
+#include "storage/webhooks.hpp"
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -14,8 +15,7 @@ namespace {
 constexpr int page_rows = 500;
 constexpr std::size_t max_concurrent_requests = 64; // requests of this process
 constexpr std::chrono::seconds delivery_timeout{10};
-// The fallback poll in case a NOTIFY is lost. It also bounds how late a retry may start.
-constexpr std::chrono::seconds poll_interval{3};
+constexpr std::chrono::seconds orphan_check_interval{2};
 constexpr std::chrono::milliseconds unsettled_poll{100};
 constexpr std::chrono::seconds metrics_interval{15};
 
@@ -100,7 +100,10 @@ void record_attempt_metric(const delivery_attempt& t)
 sender::sender(async::executor ex, db::pool& db, const base::keyring& keys, bool allow_private)
     : db_(db), keys_(keys), web_(ex, safe_client_settings(allow_private)), tries_(ex),
       loop_(ex, "webhooks", [this] { return run_once(); })
-{}
+{
+    for (const auto& condition : {log_has_new_events, delivery_is_due, member_has_left})
+        db.wake_when(condition, loop_.waker());
+}
 
 sender::~sender() = default;
 
@@ -116,13 +119,13 @@ async::task<std::chrono::microseconds> sender::run_once()
     const bool unsettled = co_await enqueue_new_events();
     co_await send_due_deliveries();
     co_await update_metrics();
-    co_return unsettled ? unsettled_poll : poll_interval;
+    co_return unsettled ? unsettled_poll : db::fallback_interval;
 }
 
 async::task<void> sender::delete_orphaned_webhooks()
 {
     const auto now = std::chrono::steady_clock::now();
-    if (now - dropped_at_ < poll_interval)
+    if (now - dropped_at_ < orphan_check_interval)
         co_return;
     dropped_at_ = now;
     co_await db_.transact(delete_webhooks_of_former_members);

@@ -210,6 +210,10 @@ int schedule_resent(db::transaction& tx, const base::uuid& webhook_id, const pqx
 
 } // namespace
 
+const db::due_condition delivery_is_due{std::chrono::seconds(3), R"(
+    exists (select from webhooks.webhooks w where w.state = 'active' and (select min(due_at) from webhooks.deliveries d
+      where d.webhook_id = w.webhook_id and d.state = 'waiting') <= now()))"};
+
 log_position load_log_cursor(db::transaction& tx)
 {
     const auto r = tx.exec(select_cursor)[0];

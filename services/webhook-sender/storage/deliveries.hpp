@@ -132,4 +132,6 @@ inline constexpr int max_resent = 10'000; // at a time
 // Deletes up to `limit` deliveries that are older than 30 days; returns how many.
 int purge_deliveries(db::transaction& tx, int limit);
 
+extern const db::due_condition delivery_is_due;
+
 } // namespace coursegate::webhook_sender

@@ -50,6 +50,10 @@ std::optional<logged_event> parse_event(const std::string& event)
 
 } // namespace
 
+const db::due_condition log_has_new_events{std::chrono::seconds(3), R"(
+    (select seq from accounts.v_feed where (xid, seq) > ((select xid from webhooks.place_in_log), (select seq from webhooks.place_in_log))
+      order by xid, seq limit 1) is not null)"};
+
 log_page read_log(db::transaction& tx, const log_position& from, int limit)
 {
     const std::vector<std::string> types(webhook_types.begin(), webhook_types.end());

@@ -42,4 +42,6 @@ struct log_page
 };
 log_page read_log(db::transaction& tx, const log_position& from, int limit);
 
+extern const db::due_condition log_has_new_events;
+
 } // namespace coursegate::webhook_sender

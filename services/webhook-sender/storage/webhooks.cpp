@@ -80,7 +80,7 @@ constexpr db::statement delete_left{
 constexpr db::statement erase_free_text{"webhooks.erase_free_text", R"(
     update webhooks.deliveries set body = (body::jsonb - 'reason' - 'for_student' - 'result')::text
     where type in ('grant_revoked', 'task_done') and body like '%' || $1::uuid::text || '%')",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_course{
     "webhooks.course", "select 1 from catalog.v_course_heads where course_id = $1"};
@@ -191,6 +191,9 @@ nlohmann::json audit_snapshot(const webhook_settings& s, const std::string& stat
 }
 
 } // namespace
+
+const db::due_condition member_has_left{std::chrono::seconds(3),
+    "exists (select from webhooks.webhooks where of_member and not webhooks.is_member(user_id, course_id))"};
 
 owner_rights rights_as_owner(const visitor& who)
 {

@@ -99,4 +99,6 @@ std::string webhook_audit_target(const base::uuid& webhook_id, const std::option
 base::secret decrypt_webhook_secret(
     const base::keyring& keys, const base::uuid& webhook_id, std::string_view column, const std::string& box);
 
+extern const db::due_condition member_has_left;
+
 } // namespace coursegate::webhook_sender

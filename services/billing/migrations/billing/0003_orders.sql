@@ -158,10 +158,11 @@ create trigger copy_unlock_mode before insert on orders for each row when (new.p
 
 -- Each seller has their own sequence of order numbers. A seller's new orders wait for each other from here to their
 -- COMMIT, so that no number is skipped.
-create function set_order_number() returns trigger language plpgsql set enable_seqscan = off as $$
+create function set_order_number() returns trigger language plpgsql set enable_seqscan = off set enable_sort = off as $$
 begin
     perform pg_advisory_xact_lock(hashtextextended('billing.order_number/' || new.seller_id, 0));
-    select coalesce(max(number), 0) + 1 into new.number from billing.orders where seller_id = new.seller_id;
+    -- A plan for max() that was made in an empty shop would read all of the seller's orders.
+    new.number := 1 + coalesce((select number from billing.orders where seller_id = new.seller_id order by number desc limit 1), 0);
     return new;
 end $$;
 create trigger set_order_number before insert on orders for each row execute function set_order_number();

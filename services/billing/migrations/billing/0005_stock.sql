@@ -38,7 +38,8 @@ create function seats_taken_by(o orders) returns int language sql immutable as $
 -- unlock lessons, so a renewal or a second pricing plan takes no further seat. Security definer, like
 -- available_seats(): other slices call both through views.
 create function count_seats(of_product boolean, sources uuid[], out taken int, out held int)
-language plpgsql stable security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
+language plpgsql stable security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off
+set plan_cache_mode = force_generic_plan as $$
 begin
     if of_product then
         select coalesce(sum(n), 0), coalesce(sum(n - paid), 0) into taken, held from (
@@ -103,7 +104,7 @@ end $$;
 -- How many items of the product one of its stocks, a row of product_stocks(), has for `buyer`. The seats of an unpaid
 -- order that the new order would replace count as free, and a student keeps the seat that the student has.
 create function seats_in_stock(s record, product uuid, buyer uuid) returns int
-language plpgsql stable set search_path = pg_catalog, pg_temp as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp set plan_cache_mode = force_generic_plan as $$
 declare
     own int := 0;
 begin

@@ -217,12 +217,14 @@ create view ticket_requests as
 
 -- Reads billing's data, so that the problem is reported even while the daemon is down.
 create function orders_without_tickets() returns table (course_id bigint, user_id uuid, since timestamptz)
-language sql stable security definer set search_path = tickets, pg_temp as $$
-    select s.course_id, b.user_id, b.since
+language plpgsql stable security definer set search_path = tickets, pg_temp as $$
+#variable_conflict use_column
+begin
+    return query select s.course_id, b.user_id, b.since
     from shows s join kinds k using (show_id) join billing.v_bought_goods b on b.item_id = k.kind_id
     where s.ends_at > now() - interval '1 day' and b.since < now() - interval '1 minute'
-        and not exists (select from tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id)
-$$;
+        and not exists (select from tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id);
+end $$;
 
 create view tickets_faults as
     select 'tickets_missing' as kind, course_id, null::uuid as user_id, min(since) as since, count(*) as n,

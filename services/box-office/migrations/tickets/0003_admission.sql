@@ -11,10 +11,12 @@ $$;
 
 -- Runs as its owner, as a view does.
 create function season_holders(s shows) returns table (user_id uuid)
-language sql stable security definer set search_path = tickets, pg_temp as $$
-    select b.user_id from seasons_for(s) k join billing.v_bought_goods b on b.item_id = k.kind_id
-    where b.since < s.ends_at and b.until > s.starts_at
-$$;
+language plpgsql stable security definer set search_path = tickets, pg_temp set plan_cache_mode = force_generic_plan as $$
+#variable_conflict use_column
+begin
+    return query select b.user_id from seasons_for(s) k join billing.v_bought_goods b on b.item_id = k.kind_id
+    where b.since < s.ends_at and b.until > s.starts_at;
+end $$;
 
 -- Season pass holders need a pass for a venue, but not for the stream beside it.
 create view shows_without_pass as
@@ -123,7 +125,8 @@ $$;
 
 -- In plpgsql, which keeps its plan: stage asks every second.
 create function seasons_of_stream(s shows) returns table (kind_id uuid)
-language plpgsql stable rows 1 security definer set search_path = tickets, pg_temp as $$
+language plpgsql stable rows 1 security definer set search_path = tickets, pg_temp
+set plan_cache_mode = force_generic_plan as $$
 begin
     return query select k.kind_id from seasons_for(s) k
         where exists (select from shows_without_pass w where w.show_id = s.show_id);

@@ -56,7 +56,7 @@ constexpr db::statement select_matching_tickets{"scans.matching_tickets", R"(
     where t.show_id = $1 and t.state = 'valid' and k.admits_to <> 'stream' and (t.number::text = $2
       or case when $3 and accounts.search_matches(t.search_key, $2) then accounts.search_matches(accounts.search_key(t.name), $2) end)
     order by t.number limit 10)",
-    false};
+    db::plan_each_call};
 
 void audit_manual_scan(db::transaction& tx, const entrance& d, const char* what, const pqxx::row& scanned)
 {

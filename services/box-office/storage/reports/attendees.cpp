@@ -18,7 +18,7 @@ constexpr db::statement select_participants{"tickets.select_participants", R"(
       bool_or(kind = 'waitlist') as is_waiting, bool_or(kind = 'event_buyers') as has_bought
     from tickets.v_audience_members where item_id = $1 and ($2 or kind <> 'event_buyers')
     group by user_id having bool_or(kind <> 'event_buyers') order by user_id)",
-    false};
+    db::keep_custom_plan};
 
 constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
     with page as materialized (
@@ -55,7 +55,7 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
         coalesce(max(feedback), '') as feedback
       from tickets.v_watchers where show_id = $1 and user_id = p.user_id) w
     order by $7 is not null and (p.number::text = $2) is not true, p.number, p.user_id)",
-    false};
+    db::keep_custom_plan};
 
 // OFFSET has the costly came_at computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(

@@ -29,7 +29,7 @@ constexpr db::statement select_funnel_counts{"tickets.funnel_counts", R"(
         union all select user_id, 2 from tickets.v_attended where show_id = $1
         union all select user_id, 3 from tickets.v_event_orders where show_id = $1 and $2) steps
       group by user_id) people)",
-    false}; // planned for the show's size
+    db::keep_custom_plan};
 
 constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
     select part, currency, count(*)::int as orders, sum(revenue)::bigint as revenue
@@ -43,7 +43,7 @@ constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
           and o.product_id not in (select kind_id from tickets.kinds where show_id = $1)
           and order_id not in (select order_id from tickets.v_tips where show_id = $1)) parts
     join billing.v_paid_orders using (order_id) where is_sale group by 1, 2 order by 2)",
-    false};
+    db::keep_custom_plan};
 
 // A row for each source and currency. Gifts came by no link.
 constexpr db::statement select_event_sources{"tickets.funnel_sources", R"(
@@ -61,7 +61,7 @@ constexpr db::statement select_event_sources{"tickets.funnel_sources", R"(
     select title, note, path, happens_at, currency, revenue, clicks::int, seats::int
     from (select *, dense_rank() over (order by seats desc, clicks desc, title, path) as place from sums) ranked
     where place <= 50 order by place, currency)",
-    false};
+    db::keep_custom_plan};
 
 base::money read_revenue(const pqxx::row& row)
 {

@@ -89,7 +89,8 @@ $$;
 
 -- The price is the lowest of the ticket types that have seats left, or of all ticket types once the show is sold out.
 -- Types may share the show's seats, so their sum is only an upper bound.
-create function ticket_facts(show uuid, show_places integer) returns jsonb language plpgsql stable as $$
+create function ticket_facts(show uuid, show_places integer) returns jsonb language plpgsql stable
+set plan_cache_mode = force_generic_plan as $$
 begin
     return (
         with kinds as materialized (

@@ -40,7 +40,8 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
       from (select s.*, row_number() over (partition by s.user_id) as nth from billing.v_course_sales_by_source s
         where s.course_id = p.course_id and s.came_by = 'post-' || l.code) s
       group by currency) o on true
-    order by p.send_at desc, p.post_id, l.variant, l.channel_id is null, channel, l.place, l.code)"};
+    order by p.send_at desc, p.post_id, l.variant, l.channel_id is null, channel, l.place, l.code)",
+    db::keep_custom_plan};
 
 constexpr db::statement select_promoted_show{"posts.select_promoted_show", R"(
     select subject_id::uuid as show_id from posts.posts p where post_id = $1 and subject_kind = 'show'
@@ -58,7 +59,7 @@ constexpr db::statement select_later_purchases{"posts.select_later_purchases", R
           where p.post_id = $1
         union all select order_id, user_id, false from tickets.v_event_orders where show_id = $2) orders) marked
     join billing.v_paid_orders using (order_id) where came_by_post and not is_counted group by 1)",
-    false};
+    db::keep_custom_plan};
 
 constexpr db::statement select_clicks_by_hour{"posts.select_clicks_by_hour", R"(
     select hour, sum(clicks) as clicks from posts.clicks where post_id = $1 and hour > 'epoch' group by hour order by hour)"};

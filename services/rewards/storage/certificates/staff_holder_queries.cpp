@@ -31,7 +31,7 @@ constexpr db::statement select_holders{"rewards.holders", R"(
       and ($7::timestamptz is null or c.earned_at >= $7)
       and ($8::timestamptz is null or (c.earned_at, c.certificate_id) < ($8, $9::uuid))
     order by c.earned_at desc, c.certificate_id desc limit $10)",
-    false}; // planned per call, for search_matches()
+    db::keep_plan({1, 3, 5, 6, 7, 10})};
 
 constexpr db::statement select_holder_counts{"rewards.holder_counts", R"(
     select design_id, count(*) filter (where c.state = 'issued') as issued,

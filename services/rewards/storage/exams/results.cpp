@@ -64,7 +64,7 @@ constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
         or user_id in (select user_id from accounts.v_search_keys where accounts.search_matches(search_key, $2)))
       order by last_started_at desc, user_id offset $3 limit $4) page
     order by last_started_at desc, user_id)",
-    false}; // planned per call, for search_matches()
+    db::plan_each_call}; // for search_matches()
 
 constexpr db::statement upsert_granted_attempt{"rewards.upsert_granted_attempt", R"(
     insert into rewards.given_tries as g (exam_id, user_id, tries)

@@ -75,7 +75,7 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
                 select other_id from accounts.v_same_person where user_id = o.user_id))
             union all select * from without_account where occasion_at = o.at) p
         where p.courses = o.courses and p.new_gift_id is not distinct from o.new_gift_id) p)",
-    false};
+    db::keep_custom_plan};
 
 } // namespace
 

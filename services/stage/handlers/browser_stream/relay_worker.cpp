@@ -30,6 +30,7 @@ public:
         : ctx_(ctx), feeds_(ex), loop_(ex, "relays", [this] { return start_pending_relay(); })
     {
         ctx.db.on_commit(session_pending_topic, loop_.waker());
+        ctx.db.wake_when(ingest_session_is_waiting, loop_.waker());
     }
 
     std::string_view name() const override { return loop_.name(); }
@@ -61,7 +62,7 @@ private:
                 co_return 0s;
             }
         }
-        co_return feeds_.running() > 0 ? 500ms : 2s;
+        co_return feeds_.running() > 0 ? 500ms : db::fallback_interval;
     }
 
     async::task<void> relay_session_to_ffmpeg(claimed_session take)

@@ -120,13 +120,11 @@ async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segment
     std::map<base::uuid, const recorded_segment*> newest;
     for (const auto& segment : segments)
         newest[segment.show_id] = &segment;
-    auto read = [&](db::transaction& tx) {
-        std::map<base::uuid, std::vector<aired_span>> out;
-        for (const auto& [show_id, segment] : newest)
-            out[show_id] = recording_time_spans(tx, show_id);
-        return out;
-    };
-    const auto wanted = co_await ctx_.db.snapshot(read);
+    std::map<base::uuid, std::vector<aired_span>> wanted;
+    for (const auto& [show_id, segment] : newest) {
+        auto read = [id = show_id](db::transaction& tx) { return recording_time_spans(tx, id); };
+        wanted[show_id] = co_await ctx_.db.read_once(read);
+    }
     for (const auto& segment : segments) {
         const auto& spans = wanted.at(segment.show_id);
         const bool is_needed = !spans_to_keep(segment, spans).empty();

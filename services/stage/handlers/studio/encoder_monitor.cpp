@@ -101,7 +101,7 @@ using segments_by_name = std::map<std::string, std::vector<playlist_segment>>;
 // A crash loses one measurement.
 async::task<void> measure_audio_level(const context& ctx, segments_by_name& segments)
 {
-    const auto names = co_await ctx.db.transact(claim_audio_checks);
+    const auto names = co_await ctx.db.autocommit(claim_audio_checks);
     for (const auto& name : names) {
         std::string files;
         const std::span all(segments[name]);
@@ -119,7 +119,7 @@ async::task<void> measure_audio_level(const context& ctx, segments_by_name& segm
         const auto peak = parse_peak_volume(done.errors);
         auto body = [&](db::transaction& tx) { save_audio_level(tx, name, *peak); };
         if (peak)
-            co_await ctx.db.transact(body);
+            co_await ctx.db.autocommit(body);
     }
 }
 
@@ -144,7 +144,7 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         timings[one.name] = judge_timing(known->second.timing, segments[one.name]);
     }
     auto body = [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, timings, round.now); };
-    const auto unwanted = co_await ctx.db.transact(body);
+    const auto unwanted = co_await ctx.db.autocommit(body);
     for (const auto& one : unwanted)
         co_await origin.disconnect_publisher(one.name, one.client_id);
     if (!segments.empty() && !ctx.settings.media_dir.empty())

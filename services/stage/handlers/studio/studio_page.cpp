@@ -133,7 +133,7 @@ void wire_studio(wiring& w)
     });
     add_stream_api(w);
     start_encoder_monitor(w);
-    w.daemon.run_periodically(std::chrono::seconds(5), "stream-keys",
+    w.daemon.run_when(stream_key_has_readers, "stream-keys",
         [&db = w.ctx.db] { return db.transact(reset_keys_of_former_staff); });
 }
 

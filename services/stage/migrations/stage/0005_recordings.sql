@@ -84,29 +84,32 @@ language sql stable as $$
 $$;
 
 -- When the last access to a show's recording expires.
-create function recording_access_end(show uuid) returns timestamptz language sql stable as $$
-    select s.ended_at + make_interval(days => coalesce(
+create function recording_access_end(show uuid) returns timestamptz language plpgsql stable
+set plan_cache_mode = force_generic_plan as $$
+begin
+    return (select s.ended_at + make_interval(days => coalesce(
         (select max(recording_days) from tickets.v_stream_rights r where r.show_id = show), 0))
-    from stage.streams s where s.show_id = show
-$$;
+    from stage.streams s where s.show_id = show);
+end $$;
 
 -- Records the free disk space, and returns whether recording is paused and whether there is work. A pause begins when
 -- `is_full`, and ends when `has_room`; between the two nothing changes.
 create function poll_recorder_status(hours integer, is_full boolean, has_room boolean)
-returns table (is_paused boolean, has_files_work boolean, has_notices boolean, has_upload boolean) language sql as $$
+returns table (is_paused boolean, has_files_work boolean, has_notices boolean, has_upload boolean) language plpgsql as $$
+begin
     insert into stage.recording_disk (hours_left) select hours
         where not exists (select from stage.recording_disk where hours_left = hours)
         on conflict (is_only) do update set hours_left = hours;
     insert into stage.recording_pauses select where is_full on conflict do nothing;
     update stage.recording_pauses set ended_at = clock_timestamp() where ended_at is null and has_room;
-    select exists (select from stage.recording_pauses where ended_at is null),
+    return query select exists (select from stage.recording_pauses where ended_at is null),
         exists (select from stage.recordings where state in ('wanted', 'joining') or retry_at <= now() or not is_tidy),
         exists (select from stage.recordings where state = 'ready' and not is_told)
             or exists (select from stage.recordings where state in ('ready', 'failed')
                 and delete_at <= now() + case when warned_at is null then interval '7 days' else '0' end),
         exists (select from catalog.v_uploads c left join stage.uploads u using (upload_id)
-            where c.upload_url is not null and u.ended_at is null)
-$$;
+            where c.upload_url is not null and u.ended_at is null);
+end $$;
 
 create function recordings_of_shows()
 returns table (show_id uuid, course_id bigint, title text, state text, problem text, over_at timestamptz, version uuid)
@@ -122,14 +125,16 @@ create view v_sent_uploads as select upload_id, ended_at from uploads where ende
 
 -- The disk concerns the shows that are live or begin within a week. It should hold the show and two hours more.
 create function shows_low_on_disk() returns table (course_id bigint, is_stopped boolean)
-language sql stable security definer set search_path = stage, pg_temp as $$
-    select s.course_id, p.is_paused and s.state in ('live', 'away')
+language plpgsql stable security definer set search_path = stage, pg_temp as $$
+#variable_conflict use_column
+begin
+    return query select s.course_id, p.is_paused and s.state in ('live', 'away')
     from (select (select hours_left from stage.recording_disk) as hours_left,
         exists (select from stage.recording_pauses where ended_at is null) as is_paused) p, stage.live_shows() s
     where (p.is_paused or p.hours_left < 24) and s.state <> 'over'
         and (s.state in ('live', 'away') or s.starts_at < now() + interval '7 days' and s.ends_at > now())
-        and (p.is_paused or make_interval(hours => p.hours_left - 2) < s.ends_at - greatest(s.starts_at, now()))
-$$;
+        and (p.is_paused or make_interval(hours => p.hours_left - 2) < s.ends_at - greatest(s.starts_at, now()));
+end $$;
 
 create view recording_faults as
     select case when is_stopped then 'recording_stopped' else 'recording_disk' end as kind, course_id,

@@ -32,6 +32,9 @@ constexpr db::statement delete_old_ingest_sessions{
 
 } // namespace
 
+const db::due_condition ingest_session_is_waiting{std::chrono::seconds(2), R"(
+    exists (select from stage.takes where fed_since is null and outcome is null and piece_at > now() - interval '10 s'))"};
+
 std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const video_chunk& chunk)
 {
     if (chunk.number == 0)

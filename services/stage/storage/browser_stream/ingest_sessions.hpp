@@ -54,4 +54,6 @@ fetched_chunks pop_pending_chunks(db::transaction& tx, const base::uuid& take_id
 void mark_ingest_session_lost(db::transaction& tx, const base::uuid& take_id);
 void purge_ingest_sessions(db::transaction& tx);
 
+extern const db::due_condition ingest_session_is_waiting;
+
 } // namespace coursegate::stage

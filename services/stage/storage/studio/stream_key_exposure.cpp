@@ -40,6 +40,9 @@ constexpr db::statement move_key_reader_row{"stage.move_key_reader", R"(
 
 } // namespace
 
+const db::due_condition stream_key_has_readers{
+    std::chrono::seconds(4), "exists (select from stage.key_readers)"};
+
 void record_key_reader(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
 {
     if (!user_id.is_nil())

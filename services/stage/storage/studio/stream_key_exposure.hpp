@@ -20,4 +20,6 @@ void reset_keys_of_former_staff(db::transaction& tx);
 // replaced.
 void reassign_key_reader(db::transaction& tx, const base::uuid& from, const std::optional<base::uuid>& to);
 
+extern const db::due_condition stream_key_has_readers;
+
 } // namespace coursegate::stage

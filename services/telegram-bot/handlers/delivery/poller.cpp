@@ -110,12 +110,13 @@ async::task<void> poller::run_leader_election(bot_state& s)
         std::int64_t offset = 0;
         bool is_known = true;
         try {
-            const auto body = [&](db::transaction& tx) {
-                now = db::acquire_lease(tx, "poll/" + s.bot, settings_.instance, settings_.lease);
-                if (now)
-                    offset = load_poll_offset(tx, s.bot);
+            const auto acquire = [&](db::transaction& tx) {
+                return db::acquire_lease(tx, "poll/" + s.bot, settings_.instance, settings_.lease);
             };
-            co_await db_.transact(body);
+            now = co_await db_.autocommit(acquire);
+            const auto read_offset = [&](db::transaction& tx) { return load_poll_offset(tx, s.bot); };
+            if (now && (!s.lease || s.lease->term != now->term))
+                offset = co_await db_.transact(read_offset);
         }
         catch (const std::exception& e) {
             if (async::is_cancellation(e))

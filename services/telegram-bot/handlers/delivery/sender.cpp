@@ -2,6 +2,7 @@
 
 #include "storage/chat_reachability.hpp"
 #include "storage/outgoing_messages.hpp"
+#include "storage/send_queue.hpp"
 
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/images/qr_code.hpp"
@@ -99,7 +100,9 @@ sender::sender(async::executor ex, bot_context& ctx, telegram_client& telegram, 
 {
     for (const auto& b : ctx.bots) {
         bots_.push_back(std::make_shared<bot_state>(ex, b.name));
-        ctx.db.on_commit(messages_topic + b.name, [wake = bots_.back()->wake] { wake->set(); });
+        const auto wake = [signal = bots_.back()->wake] { signal->set(); };
+        ctx.db.on_commit(messages_topic + b.name, wake);
+        ctx.db.wake_when(message_is_pending, wake);
     }
 }
 
@@ -242,7 +245,10 @@ async::task<std::chrono::microseconds> sender::recover_orphaned()
         apply_quiet_hours_and_expiry(tx);
         return now < recovery_starts_at_ ? 0 : recover_orphaned_messages(tx);
     };
-    const auto lost = co_await ctx_.db.transact(body);
+    int lost = 0;
+    const bool has_messages = co_await ctx_.db.is_due(message_is_pending);
+    if (has_messages)
+        lost = co_await ctx_.db.transact(body);
     seen_at_ = steady::now();
     if (lost > 0) {
         log::warning("recovered messages from terminated instance", {{"messages", lost}});

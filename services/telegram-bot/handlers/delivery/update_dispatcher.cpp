@@ -2,6 +2,7 @@
 
 #include "clients/update_json.hpp"
 #include "storage/chat_reachability.hpp"
+#include "storage/update_inbox.hpp"
 
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/log/log.hpp"
@@ -66,6 +67,7 @@ dispatcher::dispatcher(async::executor ex, bot_context& ctx, handler_lookup find
 {
     for (const auto& b : ctx.bots)
         bots_.push_back(b.name);
+    ctx.db.wake_when(update_is_pending, inbox_.waker());
 }
 
 dispatcher::~dispatcher() = default;

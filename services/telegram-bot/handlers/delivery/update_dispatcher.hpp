@@ -33,7 +33,7 @@ struct dispatcher_settings
 {
     std::string instance;
     std::size_t max_concurrent_chats = 256;
-    std::chrono::milliseconds inbox_interval{1000}; // poll for updates that sent no wake-up
+    std::chrono::milliseconds inbox_interval = db::fallback_interval; // poll for updates that sent no wake-up
     int max_attempts = 5;
     std::chrono::milliseconds initial_backoff{1000}; // after a failure; doubles
     // How long to wait for a dependency that is down.

@@ -95,8 +95,9 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
         }
     if (!steps.empty())
         co_return std::chrono::seconds(0);
-    co_return std::chrono::steady_clock::now() < busy_until_ ? std::chrono::seconds(1)
-                                                             : membership_poll_interval;
+    co_return std::chrono::steady_clock::now() < busy_until_
+        ? std::chrono::seconds(1)
+        : 2 * membership_poll_interval; // the sweep wakes this loop sooner
 }
 
 async::task<void> membership_worker::execute_step(member_step s)

@@ -21,11 +21,6 @@ namespace {
 
 using std::chrono::microseconds;
 
-// Poll the tables, because other instances' writes send no wake-up here, and a dead instance leaves work
-// behind.
-constexpr std::chrono::seconds poll_interval{2};
-// The sender stores Telegram's responses but knows nothing of notifications, so poll for them.
-constexpr std::chrono::milliseconds outcome_poll_interval{2000};
 constexpr std::chrono::seconds metrics_interval{15};
 // Ends of access are known days ahead; this interval is also short enough for an end that was just set.
 constexpr std::chrono::seconds expiry_poll_interval{60};
@@ -90,7 +85,9 @@ struct notification_sender::impl
     {
         const auto& notify_loop = loops.add("telling", [this] { return notify_due_students(); });
         ctx.db.on_commit(unlocks_topic, notify_loop.waker());
-        loops.add("answers", [this] { return collect_outcomes(); });
+        ctx.db.wake_when(subscriber_is_scheduled, notify_loop.waker());
+        const auto& outcome_loop = loops.add("answers", [this] { return collect_outcomes(); });
+        ctx.db.wake_when(notification_awaits_outcome, outcome_loop.waker());
         loops.add("closings", [this] { return check_expiring_access(); });
         loops.add("pending notifications", [this] { return update_metrics(); });
     }
@@ -116,7 +113,7 @@ struct notification_sender::impl
             error = e.what();
         }
         if (error.empty())
-            co_return std::min<microseconds>(next.value_or(poll_interval), poll_interval);
+            co_return std::min<microseconds>(next.value_or(db::fallback_interval), db::fallback_interval);
         log::error("could not notify student of unlocked lessons",
             {{"user_id", base::to_string(*user_id)}, {"error", error}});
         auto put_off = [&user_id](db::transaction& tx) {
@@ -140,7 +137,7 @@ struct notification_sender::impl
         auto body = [](db::transaction& tx) { return collect_delivery_results(tx); };
         const auto done = co_await ctx.db.transact(body);
         record_metrics(done.delivered);
-        co_return done.count > 0 ? microseconds(0) : microseconds(outcome_poll_interval);
+        co_return done.count > 0 ? microseconds(0) : microseconds(db::fallback_interval);
     }
 
     async::task<microseconds> update_metrics()

@@ -220,14 +220,18 @@ language sql stable as $$
 -- sender's email. `reply_to` is the contact if that is an email, or else the sender's. A sender who has left the
 -- course's staff is not named: automated messages outlast them.
 create function personalization_data(person uuid, course bigint, writer uuid)
-returns table (first_name text, course_title text, contact text, reply_to text) language sql stable as $$
-    select coalesce((select r.first_name from accounts.v_readers r where r.user_id = person), ''),
+returns table (first_name text, course_title text, contact text, reply_to text) language plpgsql stable
+set plan_cache_mode = force_generic_plan as $$
+#variable_conflict use_column
+begin
+    return query select coalesce((select r.first_name from accounts.v_readers r where r.user_id = person), ''),
         coalesce(nullif(c.title, ''), course::text), coalesce(nullif(c.contact, ''), w.email, ''),
         case when c.contact ~ '^[^@/]+@' then c.contact else coalesce(w.email, '') end
     from (select) one left join catalog.v_course_heads c on c.course_id = course
     left join accounts.v_notice_settings w on w.user_id = writer
         and (exists (select from accounts.v_roles r where r.user_id = writer and (r.role = 'admin' or r.course_id = course))
-            or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course)) $$;
+            or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course));
+end $$;
 
 -- A broadcast as the daemon reads it.
 create function broadcast_summary(id uuid)

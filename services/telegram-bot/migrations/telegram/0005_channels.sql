@@ -198,22 +198,24 @@ end $$;
 
 -- The people whose purchase of the channel has not ended, and those who have it with a ticket or a season pass.
 create function channel_buyers(c channels) returns bigint
-language sql stable security definer set search_path = telegram, pg_temp as $$
-    select count(*) from (
+language plpgsql stable security definer set search_path = telegram, pg_temp set plan_cache_mode = force_generic_plan as $$
+begin
+    return (select count(*) from (
         select user_id from accounts.v_bought_goods
         where item_id = c.channel_id and course_id = c.course_id and coalesce(until > now(), true)
         union select a.user_id from shows_granting_channels() g join telegram.v_attendees a using (show_id)
-        where g.channel_id = c.channel_id and a.why in ('ticket', 'season')) buyers
-$$;
+        where g.channel_id = c.channel_id and a.why in ('ticket', 'season')) buyers);
+end $$;
 
 -- Whether anybody depends on the bot to get in: a buyer, a product's next buyer, a student, or a coming show's guest.
 create function is_channel_in_use(c channels) returns boolean
-language sql stable security definer set search_path = telegram, pg_temp as $$
-    select c.with_course or channel_buyers(c) > 0
+language plpgsql stable security definer set search_path = telegram, pg_temp set plan_cache_mode = force_generic_plan as $$
+begin
+    return (select c.with_course or channel_buyers(c) > 0
         or exists (select from catalog.v_item_offers where item_id = c.channel_id and state = 'on_sale')
         or exists (select from channel_shows g join telegram.v_shows s using (show_id)
-            where g.channel_id = c.channel_id and s.state = 'announced' and s.ends_at > now())
-$$;
+            where g.channel_id = c.channel_id and s.state = 'announced' and s.ends_at > now()));
+end $$;
 
 create view v_goods as
     select channel_id as item_id, course_id, 'Telegram: ' || title as title, '/channels' as path

@@ -39,6 +39,7 @@ probe_runner::probe_runner(async::executor ex, gateway& g, std::string stepik_ur
     common_.boomstream_url = std::move(boomstream_url);
     common_.player_url = std::move(player_url);
     loop_.set_stall_timeout(2 * probe_lease);
+    g.db.wake_when(probe_is_due, loop_.waker());
 }
 
 async::task<std::chrono::microseconds> probe_runner::run_next_probe()
@@ -52,7 +53,7 @@ async::task<std::chrono::microseconds> probe_runner::run_next_probe()
     };
     const auto claim = co_await g_.db.transact(take);
     if (!claim)
-        co_return std::chrono::seconds(3);
+        co_return db::fallback_interval;
 
     if (s.videos.size() < 2 && !s.subscription.empty()) {
         const auto listed =

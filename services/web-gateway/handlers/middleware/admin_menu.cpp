@@ -18,6 +18,8 @@ struct menu_state
 {
     std::vector<faults::fault> problems; // of all readers
     std::vector<agenda_item> rows;       // of the kinds that entries name as `only_with`
+    std::chrono::steady_clock::time_point read_at = std::chrono::steady_clock::now();
+    mutable bool was_shown = false;
 };
 
 namespace {
@@ -117,6 +119,8 @@ bool may_open_menu_entry(const site::visitor& who, const navigation_entry& entry
 
 nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std::string_view here)
 {
+    if (g.menu)
+        g.menu->was_shown = true;
     std::map<menu_location, nlohmann::json> links;
     std::optional<menu_location> current_place;
     for (const auto& e : all_menu_entries(g)) {
@@ -177,6 +181,13 @@ async::task<void> refresh_menu_state(gateway& g)
     };
     auto found = co_await g.db.snapshot(read);
     g.menu = std::make_shared<const menu_state>(std::move(found));
+}
+
+async::task<void> refresh_menu_state_if_used(gateway& g)
+{
+    constexpr std::chrono::seconds max_age{30};
+    if (!g.menu || g.menu->was_shown || std::chrono::steady_clock::now() - g.menu->read_at >= max_age)
+        co_await refresh_menu_state(g);
 }
 
 } // namespace coursegate::web_gateway

@@ -32,5 +32,7 @@ nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int6
 
 // Reads what is broken, so that no page has to. Health is among the settings until something is.
 async::task<void> refresh_menu_state(gateway& g);
+// The same, if a page has shown the menu since the last read, or if that is half a minute old.
+async::task<void> refresh_menu_state_if_used(gateway& g);
 
 } // namespace coursegate::web_gateway

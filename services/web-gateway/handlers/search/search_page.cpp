@@ -163,10 +163,10 @@ async::task<http::response> search_page(gateway& g, http::request& request, cons
         auto body = [&](db::transaction& tx) {
             set_search_timeout(tx);
             const auto pages = list_searchable_pages(tx, g, who);
-            search_request wanted{input::parse_search_query(words)};
+            auto wanted = make_search_request(tx, input::parse_search_query(words), false);
             auto groups = find_groups(tx, who, pages, wanted);
             if (groups.empty()) {
-                wanted = {{.words = wanted.query.words}, true};
+                wanted = make_search_request(tx, {.words = wanted.query.words}, true);
                 groups = find_groups(tx, who, pages, wanted);
             }
             auto shown = groups_json(tx, tr, who, std::move(groups), all_path, only_kind);

@@ -157,7 +157,7 @@ void register_recording_uploads(gateway& g, integrations& to)
     to.routes.push_back({"POST", "/v1/courses/{course_id}/uploads",
         with_api_auth(g, {api_scope::courses, access_level::course_staff, true, right::course},
             recording_upload_route)});
-    to.timers.push_back({std::chrono::seconds(2), "uploads", [&g] { return poll_uploads(g); }});
+    to.timers.push_back({upload_check_is_due, "uploads", [&g] { return poll_uploads(g); }});
 }
 
 } // namespace coursegate::web_gateway

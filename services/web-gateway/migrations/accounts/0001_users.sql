@@ -108,23 +108,45 @@ begin
     return patterns;
 end $$;
 
--- Whether the key has the query's four longest words, in any order. The planner inlines this, and computes the patterns
--- once if the statement is planned per call. The index is scanned once for each combination of patterns. So it gets only
--- two words, and of two words with typos only their halves. IS TRUE and IS NOT FALSE hide a condition from it.
+-- What a key must match: one pattern of each list that is not null. The index is scanned once for each combination of
+-- `first` and `second`. So it gets only two words, and of two words with typos only their halves.
+create type search_terms as (first text[], second text[], whole_first text[], whole_second text[], third text[], fourth text[]);
+
+-- The terms for the query's four longest words.
+create function search_terms_of(query text, tolerance text) returns search_terms
+language plpgsql immutable strict parallel safe as $$
+declare
+    indexed constant text := case when tolerance = 'typo' and query ~ '\s' then 'half' else tolerance end;
+begin
+    return (accounts.search_patterns(query, 1, indexed), accounts.search_patterns(query, 2, indexed),
+        case when indexed <> tolerance then accounts.search_patterns(query, 1, tolerance) end,
+        case when indexed <> tolerance then accounts.search_patterns(query, 2, tolerance) end,
+        accounts.search_patterns(query, 3, tolerance), accounts.search_patterns(query, 4, tolerance));
+end $$;
+
+-- The planner inlines this. `is_one_word` says that `second` is null; a kept plan has it as a constant, and `terms` as a
+-- parameter. IS NOT FALSE hides a condition from the index.
+create function matches_terms(key text, terms search_terms, is_one_word boolean) returns boolean
+language sql immutable parallel safe
+return key like any ((terms).first) and (is_one_word or key like any ((terms).second))
+    and ((terms).whole_first is null or (key like any ((terms).whole_first) and key like any ((terms).whole_second)) is not false)
+    and (is_one_word or (terms).third is null or (key like any ((terms).third) and key like any ((terms).fourth)) is not false);
+
+-- Whether the key has the query's words, in any order. The terms are computed once only if the planner knows the query.
 create function search_matches(key text, query text, tolerance text default 'part') returns boolean
 language sql immutable parallel safe
-return key like any (search_patterns(query, 1, case when tolerance = 'typo' and query ~ '\s' then 'half' else tolerance end))
-    and (search_patterns(query, 2, tolerance) is null
-        or key like any (search_patterns(query, 2, case when tolerance = 'typo' then 'half' else tolerance end)))
-    and (tolerance <> 'typo' or query !~ '\s' or (key like any (search_patterns(query, 1, tolerance))
-        and key like any (search_patterns(query, 2, tolerance))) is not false)
-    and (search_patterns(query, 3, tolerance) is null or (key like any (search_patterns(query, 3, tolerance))) is true)
-    and (search_patterns(query, 4, tolerance) is null or (key like any (search_patterns(query, 4, tolerance))) is true);
+return matches_terms(key, search_terms_of(query, tolerance), search_patterns(query, 2, 'exact') is null);
 
 -- For sorting the keys that match: 1 is the best.
-create function search_rank(key text, query text) returns integer language sql immutable parallel safe
-return case when search_matches(key, query, 'exact') then 1 when search_matches(key, query, 'spelling') then 2
-    when search_matches(key, query, 'prefix') then 3 else 4 end;
+create function search_rank(key text, exact search_terms, spelling search_terms, prefix search_terms) returns integer
+language plpgsql immutable parallel safe as $$
+declare
+    is_one_word constant boolean := exact.second is null;
+begin
+    return case when accounts.matches_terms(key, exact, is_one_word) then 1
+        when accounts.matches_terms(key, spelling, is_one_word) then 2
+        when accounts.matches_terms(key, prefix, is_one_word) then 3 else 4 end;
+end $$;
 
 create table users (
     id uuid primary key,

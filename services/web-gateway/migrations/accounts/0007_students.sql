@@ -171,7 +171,8 @@ language sql stable as $$
 
 -- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
 create function contacts_among(people uuid[], everybody boolean, courses bigint[], creator text)
-returns table (user_id uuid, name text, email text) language plpgsql stable security definer set search_path = '' as $$
+returns table (user_id uuid, name text, email text) language plpgsql stable security definer set search_path = ''
+set plan_cache_mode = force_generic_plan as $$
 begin
     return query select u.id, trim(u.first_name || ' ' || u.last_name), u.email
     from accounts.students_in_scope(everybody, courses, creator) u where u.id = any (people);

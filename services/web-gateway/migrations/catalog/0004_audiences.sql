@@ -71,7 +71,7 @@ create view accounts.current_enrolments as
 -- It runs as its owner, as a view does, and for the roles that may read v_audiences.
 create function accounts.audience_members(of_kind text, of_item uuid, of_number bigint, in_courses bigint[],
     everybody boolean, creator text) returns table (user_id uuid, course_id bigint)
-language plpgsql stable security definer set search_path = '' set plan_cache_mode = force_custom_plan set jit = off as $$
+language plpgsql stable security definer set search_path = '' set plan_cache_mode = force_generic_plan set jit = off as $$
 #variable_conflict use_column
 begin
     if not has_table_privilege(session_user, 'accounts.v_audiences', 'select') then
@@ -136,8 +136,14 @@ begin
             join accounts.v_students using (user_id)
             where course_id = any (in_courses) and until > now() and until <= now() + of_number * interval '1 day';
     else
-        return query select user_id, course_id from accounts.v_audience_members join accounts.v_students using (user_id)
-            where kind = of_kind and course_id = any (in_courses) and (of_item is null or item_id = of_item);
+        -- Two statements, because a kept plan cannot use an index for "of_item is null or item_id = of_item".
+        if of_item is null then
+            return query select user_id, course_id from accounts.v_audience_members join accounts.v_students using (user_id)
+                where kind = of_kind and course_id = any (in_courses);
+        else
+            return query select user_id, course_id from accounts.v_audience_members join accounts.v_students using (user_id)
+                where kind = of_kind and course_id = any (in_courses) and item_id = of_item;
+        end if;
     end case;
 end $$;
 

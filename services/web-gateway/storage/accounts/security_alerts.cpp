@@ -41,6 +41,9 @@ constexpr db::statement clear_address{
 
 } // namespace
 
+const db::due_condition security_alert_is_due{std::chrono::seconds(2),
+    "(select min(due_at) from accounts.way_in_notices where told_at is null) <= now()"};
+
 void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change how,
     std::string_view text, const std::vector<std::pair<std::string, std::string>>& args)
 {

@@ -36,4 +36,6 @@ std::vector<input::error_message> parse_security_changes(std::string_view messag
 // Deletes up to `limit` notifications that were sent over a day ago; returns how many.
 int purge_security_alerts(db::transaction& tx, int limit);
 
+extern const db::due_condition security_alert_is_due;
+
 } // namespace coursegate::web_gateway

@@ -39,7 +39,7 @@ constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
       order by w.waiting_stepik_id, w.id) due
     where u.id = due.id and u.waiting_stepik_id = due.waiting_stepik_id and u.stepik_user_id is null
     returning u.id, u.stepik_user_id)",
-    false}; // planned for a few IDs, or for all
+    db::plan_each_call}; // planned for a few IDs, or for all
 
 constexpr db::statement select_invited{"accounts.select_invited", R"(
     select distinct o.id, o.email from accounts.users w

@@ -40,6 +40,9 @@ constexpr db::statement update_probe_finished{"catalog.finish_probe", R"(
 
 } // namespace
 
+const db::due_condition probe_is_due{
+    std::chrono::seconds(3), "(select min(due_at) from catalog.probes) <= now()"};
+
 probe_status probe_status_of(db::transaction& tx, std::int64_t course_id)
 {
     const auto rows = tx.exec(select_probe, course_id);

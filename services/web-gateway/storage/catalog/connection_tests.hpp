@@ -41,4 +41,6 @@ void release_probe(db::transaction& tx, const claimed_probe& claim);
 void finish_probe(db::transaction& tx, const claimed_probe& claim, const probe::summary& summary,
     const std::string& report);
 
+extern const db::due_condition probe_is_due;
+
 } // namespace coursegate::web_gateway

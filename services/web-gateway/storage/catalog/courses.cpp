@@ -197,6 +197,9 @@ void publish_course_connected(db::transaction& tx, const actor& by, const course
 
 } // namespace
 
+const db::due_condition course_access_has_ended{std::chrono::seconds(1), R"(
+    exists (select from catalog.courses where access_until <= now() and end_told is distinct from access_until))"};
+
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& desired, const std::string& source, bool dry_run)
 {

@@ -53,4 +53,6 @@ course_keys load_course_keys(db::transaction& tx, const base::keyring& keys, std
 // Locks the course, and with it its media and rules, until the transaction ends.
 void lock_course(db::transaction& tx, std::int64_t course_id);
 
+extern const db::due_condition course_access_has_ended;
+
 } // namespace coursegate::web_gateway

@@ -42,6 +42,10 @@ constexpr db::statement take_type_check{"catalog.take_type_check", R"(
 
 } // namespace
 
+const db::due_condition type_check_is_due{std::chrono::seconds(1), R"(
+    exists (select from catalog.subscriptions s join catalog.courses c using (course_id)
+      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_box is not null))"};
+
 subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id)
 {
     return db::read<subscription_status>(tx.exec(select_subscription_status, course_id)[0]);

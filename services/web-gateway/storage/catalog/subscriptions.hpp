@@ -39,4 +39,6 @@ void apply_subscription_change(
 // in an hour, or for an unknown type after a delay that doubles from 2 seconds to 5 minutes.
 std::optional<std::int64_t> claim_due_type_check(db::transaction& tx);
 
+extern const db::due_condition type_check_is_due;
+
 } // namespace coursegate::web_gateway

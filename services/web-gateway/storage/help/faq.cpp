@@ -37,7 +37,8 @@ constexpr db::statement select_faq_lists{"accounts.faq_lists_of", R"(
         coalesce(nullif(c.title, ''), c.course_id::text)
       from catalog.courses c where $2 is null or c.course_id = any ($2)
       union all select 'school', 2, '' where $2 is null) l
-    order by rank, title, list)"};
+    order by rank, title, list)",
+    db::keep_plan()};
 
 constexpr db::statement lock_faq_list{
     "accounts.lock_faq_list", "select pg_advisory_xact_lock(hashtextextended('faq/' || $1::text, 0))"};

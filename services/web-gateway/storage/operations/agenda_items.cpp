@@ -22,7 +22,8 @@ constexpr db::statement select_agenda_items{"accounts.rows_of_today", R"(
     from accounts.v_today t
     where kind = any ($1::text[]) and (kind <> all ($2::text[]) or since >= $3)
       and ($4::bigint[] is null or courses is null or courses <@ $4)
-    group by kind, courses, t.currency order by min(since))"};
+    group by kind, courses, t.currency order by min(since))",
+    db::keep_plan({1, 2})};
 
 } // namespace
 

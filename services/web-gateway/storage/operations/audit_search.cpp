@@ -27,7 +27,7 @@ constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
       and ($7::timestamptz is null or at >= $7) and ($8::timestamptz is null or at < $8)
       and ($9::bigint is null or id < $9)
     order by id desc limit $10)",
-    false}; // planned per call
+    db::plan_each_call};
 
 constexpr db::statement select_id{"accounts.id_of_email",
     "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"

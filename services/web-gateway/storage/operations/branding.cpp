@@ -14,7 +14,8 @@ constexpr db::statement select_school{"catalog.school", "select name, accent, ma
 constexpr db::statement select_has_content{"catalog.slice_opens_anything", R"(
     select exists (select from access.v_entitlements where slice = $1)
       or exists (select from access.v_reserved_courses where slice = $1)
-      or exists (select from catalog.v_item_ids where owner = $1) as is_so)"};
+      or exists (select from catalog.v_item_ids where owner = $1) as is_so)",
+    db::keep_custom_plan};
 
 constexpr db::statement select_may_brand{"catalog.may_brand_school", R"(
     select exists (select from accounts.user_roles where user_id = $1 and role = 'admin')

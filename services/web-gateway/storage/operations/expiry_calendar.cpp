@@ -31,7 +31,7 @@ constexpr db::statement select_expiries{"accounts.select_expiries", R"(
         select id, concat_ws(' ', nullif(first_name, ''), nullif(last_name, '')) as name, email
         from accounts.students_in_scope($1, $2, $3) where id = any (user_ids) order by 2, 3 limit $7) u) as named
     from days join courses using (course_id) order by day, course_id, kind, cause)",
-    false};
+    db::keep_plan({1, 2, 6, 7})};
 
 } // namespace
 

@@ -34,7 +34,7 @@ constexpr db::statement select_grants{"access.watch_grants", R"(
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)
       and ($9::uuid is null or g.grant_id < $9) and ($11::uuid[] is null or g.grant_id = any ($11))
     order by case when $11 is not null then g.changed_at end desc nulls last, g.grant_id desc limit $10)",
-    false}; // planned for what is asked
+    db::keep_plan({1, 2, 3, 4, 5, 6, 7, 8, 10})};
 
 constexpr db::statement select_affected{"access.touched_grants", R"(
     select unnest($1::uuid[]) as grant_id
@@ -58,7 +58,8 @@ constexpr db::statement select_times{"access.unlock_times", R"(
       percentile_disc(0.5) within group (order by seconds) as p50,
       percentile_disc(0.95) within group (order by seconds) as p95,
       percentile_disc(0.99) within group (order by seconds) as p99
-    from took group by grouping sets ((), (bar)) having count(*) > 0 order by 1)"};
+    from took group by grouping sets ((), (bar)) having count(*) > 0 order by 1)",
+    db::keep_plan({2, 3, 4})};
 
 constexpr std::int64_t max_unlocks_measured = 200'000;
 

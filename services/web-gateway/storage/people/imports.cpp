@@ -391,6 +391,9 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
 
 } // namespace
 
+const db::due_condition import_is_running{
+    std::chrono::seconds(1), "exists (select from accounts.imports where state = 'running')"};
+
 void save_import_preview(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i)
 {
     if (db::get<std::int64_t>(tx.exec(count_started_rows, i.user_id)[0], "started") >= max_started_rows)

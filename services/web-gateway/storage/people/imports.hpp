@@ -108,4 +108,6 @@ bool process_import_batch(db::transaction& tx, const base::keyring& keys, int ma
 // Deletes up to `limit` imports a day after they were uploaded (running ones stay); returns how many.
 int purge_imports(db::transaction& tx, int limit);
 
+extern const db::due_condition import_is_running;
+
 } // namespace coursegate::web_gateway

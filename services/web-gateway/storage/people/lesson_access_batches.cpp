@@ -33,7 +33,7 @@ constexpr db::statement select_undoable{"accounts.undoable_batches", R"(
       select batch_id from accounts.requests
       where requested_at > now() - interval '1 hour' and (user_id = $1 or course_id = $2) and batch_id is not null)
     group by r.batch_id, r.course_id having $1 is null or count(distinct r.user_id) = 1 order by at desc limit 5)",
-    false}; // planned per call
+    db::plan_each_call};
 
 constexpr db::statement undo_requests{"accounts.undo_batch", R"(
     update accounts.requests set undone_at = now()

@@ -38,15 +38,16 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     cross join accounts.course_progress(c.course_id, u.id, n.stepik_user_id) p
     left join lateral (select * from accounts.blocking_lesson(c.course_id, c.stepik_user_id) where c.is_stuck) s on true
     order by u.id desc)",
-    false}; // planned per call: most conditions are unused
+    db::keep_plan({1, 2, 4, 7, 8})};
 
 constexpr db::statement select_kept_contacts{"accounts.keep_contacts",
-    "select id from accounts.students_in_scope($1, $2, $3) where $4::uuid[] is null or id = any ($4)", false};
+    "select id from accounts.students_in_scope($1, $2, $3) where $4::uuid[] is null or id = any ($4)",
+    db::keep_custom_plan};
 
 constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
       select from accounts.v_user_enrolments e where e.course_id = $1 and e.stepik_user_id = s.stepik_user_id))",
-    false};
+    db::keep_plan({1})};
 
 constexpr db::statement select_without_account{"learning.people_without_account", R"(
     select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
@@ -119,7 +120,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
       on conflict (need, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
         where n.last_viewed is distinct from excluded.last_viewed)
     select last_id from batch_end)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_all_courses{
     "catalog.all_courses", "select course_id from catalog.courses order by course_id"};

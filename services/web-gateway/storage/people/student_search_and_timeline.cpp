@@ -36,14 +36,15 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
         and ($1 or e.course_id = any ($2)) order by 1) as courses) e
     order by u.id desc)",
-    false}; // planned per call: most of these conditions say nothing
+    db::keep_plan({1, 4, 9})};
 
 // Courses with the same authors count as one.
 constexpr db::statement select_shared{"accounts.is_shared_student", R"(
     with theirs as (select course_id from accounts.courses_of_student($1))
     select case when $2::boolean then (select count(distinct array(select r.user_id from accounts.user_roles r
           where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)
-      else exists (select from theirs where course_id <> all ($3::bigint[])) end as is_shared)"};
+      else exists (select from theirs where course_id <> all ($3::bigint[])) end as is_shared)",
+    db::keep_plan({2})};
 
 // '0' is the character after '/'. The audit rows of sessions count as the person's own. For many lessons that were
 // unlocked or locked in one action the audit log has one row, and the events of the single lessons are left out.

@@ -20,11 +20,21 @@ namespace coursegate::web_gateway {
 // Of one kind. A search reads one more, to learn that it has left some out.
 inline constexpr int max_search_results = 200;
 
+// Values of the SQL type accounts.search_terms, as text: what must match, and what earns each of the better ranks.
+struct search_terms
+{
+    std::string wanted, exact, spelling, prefix;
+    bool is_one_word = true;
+};
+
 struct search_request
 {
     input::search_query query;
     bool allows_typos = false;
+    search_terms terms;
 };
+
+search_request make_search_request(db::transaction& tx, input::search_query query, bool allows_typos);
 
 // Everywhere below, `rank` is 0 for an identifier, and else that of accounts.search_rank(). The best come first.
 

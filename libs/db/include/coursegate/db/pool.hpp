@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <typeindex>
 
@@ -72,6 +73,17 @@ struct settings
     std::chrono::milliseconds idle_timeout{15'000};
 };
 
+// Says that a background job may have work. It should be true whenever the job would find some, and cost no more
+// than a few index lookups.
+struct due_condition
+{
+    std::chrono::seconds interval; // between two checks; at least 1
+    std::string_view sql;          // a constant Boolean expression without parameters; null counts as false
+};
+
+// How often a job with a due_condition runs while that is false. This bounds the delay of work that it overlooks.
+inline constexpr std::chrono::seconds fallback_interval{60};
+
 // start() opens one connection (throws `unavailable` with the server's message when it can't); stop() lets
 // queued bodies finish, then joins the threads; after it transact() throws `unavailable`. transact() may be
 // called from any thread's coroutine. A transaction that has begun is not cancelled with its coroutine: it
@@ -125,6 +137,14 @@ public:
     // transaction::wake_after_commit and committed. The callback runs on a pool thread, must only set a
     // signal, and stays registered until the pool is destroyed.
     void on_commit(std::string topic, std::function<void()> wake);
+
+    // Calls `wake`, as on_commit() does, at each check that finds the condition true or fails. One statement checks
+    // all conditions of the pool, so idle jobs need no transactions of their own to notice a due time or the work
+    // of another process. Call this before the pool's first use.
+    void wake_when(const due_condition& condition, std::function<void()> wake);
+
+    // Checks one condition now, in one round trip. Throws like read_once().
+    async::task<bool> is_due(due_condition condition);
 
     // Makes `what` known to this pool's transactions as transaction::attached<T>(), as long as it lives.
     template <class T>

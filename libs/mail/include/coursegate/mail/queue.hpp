@@ -90,6 +90,7 @@ private:
     std::optional<settings> server_;
     queue_hooks hooks_;
     async::thread_pool smtp_thread_;
+    std::chrono::steady_clock::time_point paused_until_{}; // after the server did not respond
     async::loop loop_;
     std::chrono::steady_clock::time_point next_purge_at_{};
 };

@@ -35,8 +35,9 @@ public:
 
     // Runs `tick` every `interval` (jittered by a tenth), the first one right after start; never two at once.
     // An exception is logged and the next tick comes as usual. Ready means a good tick is younger than 3 ×
-    // interval + 30 s.
-    void run_periodically(
+    // interval + 30 s. Returns a function that starts the next tick early; any thread may call it while the
+    // daemon exists.
+    std::function<void()> run_periodically(
         std::chrono::milliseconds interval, std::string name, std::function<async::task<void>()> tick);
 
     // Adds a readiness check that belongs to no component. (A course with a wrong Stepik key does not belong

@@ -12,6 +12,7 @@
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
 #include "coursegate/events/subscriptions.hpp"
 #include "coursegate/runtime/daemon.hpp"
 
@@ -36,6 +37,10 @@ public:
     const base::keyring& keys() const;
     db::pool& database();
     events::subscriptions& subscriptions(); // must be complete before run()
+
+    // Like run_periodically(): at the condition's interval while it is true, and else at db::fallback_interval.
+    void run_when(
+        const db::due_condition& condition, std::string name, std::function<async::task<void>()> tick);
 
     // Starts the database, the publisher, the outbox, `work`, the consumer (if there are subscriptions),
     // `listeners`, and the timers; stops them in reverse. Returns as daemon::run(), throws as start_in_order().

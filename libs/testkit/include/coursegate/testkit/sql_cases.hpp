@@ -32,7 +32,8 @@ inline void check_sql_cases(database& data, const std::string& service, const st
         data.owner().transact([&](db::transaction& tx) {
             const auto rows_of = [&](const std::string& query) {
                 const auto text = "select coalesce(string_agg(r::text, ' '), '') from (" + query + ") r";
-                return tx.exec(db::statement{"test.sql_case", text, false})[0][0].as<std::string>();
+                return tx.exec(db::statement{"test.sql_case", text, db::plan_each_call})[0][0]
+                    .as<std::string>();
             };
             tx.exec_script(
                 "savepoint sql_case;" + each.setup + ";set local role " + slices::find(service).role());

@@ -45,7 +45,7 @@ constexpr db::statement select_due_posts{"telegram.due_posts", R"(
       where c.bot = $1 and c.free_at <= now()
       order by c.channel_id, c.is_search, p.state = 'waiting', p.created_at) due
     order by free_at limit $4)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement select_post_call{"telegram.begin_post_call", R"(
     select $1::uuid as placement_id, $2::text as bot, method, parameters::text, call_number, link, sent_html
@@ -55,7 +55,8 @@ constexpr db::statement select_post_call_ended{
     "telegram.end_post_call", "select end_post_call($1, $2, $3, $4, $5, $6 * interval '1 second')"};
 
 constexpr db::statement delete_old_posts{"telegram.delete_old_posts",
-    "delete from channel_posts where coalesce(sent_at, created_at) < now() - interval '800 days'", false};
+    "delete from channel_posts where coalesce(sent_at, created_at) < now() - interval '800 days'",
+    db::plan_each_call};
 
 constexpr std::size_t max_post_calls = 16; // of one claim
 

@@ -24,7 +24,7 @@ constexpr db::statement select_next_gift{"telegram.next_gift", R"(
       and not exists (select from gift_calls o where o.state = 'unknown' and o.bot = c.bot and o.gift_id = c.gift_id
         and (o.chat_id = s.telegram_id or (o.chat_id < 0 and c.channel is not null)))
     order by c.wanted_at limit 1)",
-    false};
+    db::plan_each_call};
 
 constexpr db::statement lock_gift_cursor{
     "telegram.lock_gift_cursor", "select bot_id from gift_cursors where bot_id = $1 for update"};
@@ -138,6 +138,9 @@ bool store_gift_outcome(
 }
 
 } // namespace
+
+const db::due_condition gift_is_unsettled{std::chrono::seconds(5), R"(
+    exists (select from gift_calls where settled_at is null or state = 'unknown' or settled_at > now() - interval '1 minute'))"};
 
 void enqueue_gift(db::transaction& tx, const events::gift_wanted& e)
 {

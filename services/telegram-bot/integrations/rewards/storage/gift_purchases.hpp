@@ -73,4 +73,6 @@ std::vector<std::string> bots_with_unconfirmed_gifts(db::transaction& tx, std::c
 // A day after a call was settled its transaction is no longer awaited, and the receiver's Telegram id is erased.
 void expire_unconfirmed_gifts(db::transaction& tx);
 
+extern const db::due_condition gift_is_unsettled;
+
 } // namespace coursegate::telegram_bot

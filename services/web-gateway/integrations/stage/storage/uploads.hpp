@@ -39,4 +39,6 @@ std::optional<recording_upload> claim_sent_upload(db::transaction& tx);
 bool finish_upload(db::transaction& tx, const recording_upload& u, const std::string& state,
     const std::optional<std::string>& boom_media);
 
+extern const db::due_condition upload_check_is_due;
+
 } // namespace coursegate::web_gateway
