@@ -240,3 +240,41 @@ def test_a_dropped_database_and_a_new_server_are_restored(installation):
     assert "another PostgreSQL server" in run(BACKUP, "restore")
     installation.restore()
     assert list_users() == ["anna", "clara"]
+
+
+@core_only
+def test_a_rehearsal_on_another_server_does_not_replace_the_live_database(installation):
+    live = installation.folder / "live"
+    installation.stop()
+    installation.data.rename(live)
+    installation.restore()
+    archive_segment()
+    installation.stop()
+    shutil.rmtree(installation.data)
+    live.rename(installation.data)
+    installation.start()
+    add_person("anna")
+
+    assert "two servers" in attempt(BACKUP, "nightly").stderr
+    assert "two servers" in refusal("--yes")
+    installation.stop()
+    assert "two servers" in refusal("--yes")
+    shutil.rmtree(installation.data)
+    assert "the original (timeline 1)" in refusal("--yes")
+    installation.restore(options=("--timeline", "1"))
+    assert list_users() == ["anna"]
+    archive_segment()
+    run(BACKUP, "prove")
+
+
+@core_only
+def test_a_repository_that_was_set_up_after_a_restore_can_be_restored(installation):
+    assert attempt(BACKUP, "restore", "--to", "", "--yes").returncode == 2
+    installation.restore()
+    archive_segment()
+    add_person("anna")
+    run(BACKUP, "setup", installation.folder / "second")
+    installation.stop()
+    shutil.rmtree(installation.data)
+    installation.restore()
+    assert list_users() == ["anna"]

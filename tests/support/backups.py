@@ -89,8 +89,8 @@ class Installation:
     def stop(self):
         postgres("pg_ctl", "-D", self.data, "-s", "-m", "immediate", "stop")
 
-    def restore(self, moment=None):
-        run(BACKUP, "restore", *(("--to", moment) if moment else ()), "--yes")
+    def restore(self, moment=None, options=()):
+        run(BACKUP, "restore", *(("--to", moment) if moment else ()), *options, "--yes")
         self.start()
         eventually(120, "the recovery has ended", lambda: sql("select pg_is_in_recovery()") == "f", every=0.1)
 

@@ -105,7 +105,7 @@ std::vector<command> installation_commands()
             "import a dump from this or an earlier version in a single transaction", run_load},
         {"backup", "backup [setup PATH [OPTION=VALUE]… | --full | prove | nightly | list | cancellations]",
             "take an incremental backup with pgBackRest; prove verifies it with a test restore", run_backup},
-        {"restore", "restore [--to TIME] [--yes]",
+        {"restore", "restore [--to TIME] [--timeline N] [--yes]",
             "restore the database to a point in time (14:05); first shows what would be lost", run_restore},
         {"move-in", "move-in DUMP --as EMAIL [--menu FILE] [--course ID] [--verified-ids] [--yes]",
             "import users and videos from the legacy Python system; dry run without --yes",
