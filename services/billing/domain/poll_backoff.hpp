@@ -1,8 +1,6 @@
 // Exponential backoff for polling a payment provider.
 #pragma once
 
-#include "coursegate/db/pool.hpp"
-
 #include <algorithm>
 #include <chrono>
 
@@ -16,8 +14,5 @@ constexpr std::chrono::seconds next_poll_delay(int poll_count, bool is_buyer_wai
         is_buyer_waiting ? 55 : 3600}; // 55: leaves the worker a few seconds of the minute
     return std::min(max_delay, std::chrono::seconds(2 << std::clamp(poll_count - 1, 0, 11)));
 }
-
-extern const db::due_condition payment_is_due;
-extern const db::due_condition refund_is_due;
 
 } // namespace coursegate::billing

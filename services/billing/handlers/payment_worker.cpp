@@ -1,7 +1,6 @@
 #include "handlers/payment_worker.hpp"
 
 #include "domain/input_checks.hpp"
-#include "domain/poll_backoff.hpp"
 #include "domain/renewal_decision.hpp"
 #include "storage/missing_receipts.hpp"
 #include "storage/prepayment_final_receipts.hpp"

@@ -94,6 +94,7 @@ struct due_payment
 };
 // Leases the payments that are due. No other worker takes them for 45 seconds, or until record_provider_response().
 std::vector<due_payment> claim_due_payments(db::transaction& tx, const base::keyring& keys, int limit);
+extern const db::due_condition payment_is_due;
 // Leases this payment even if it is not due yet. Nothing if another worker holds the lease, or if the payment
 // is not polled any more.
 std::optional<due_payment> claim_payment(

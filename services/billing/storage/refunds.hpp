@@ -83,6 +83,7 @@ struct due_refund
     int poll_count = 0;
 };
 std::vector<due_refund> claim_due_refunds(db::transaction& tx, const base::keyring& keys, int limit);
+extern const db::due_condition refund_is_due;
 void record_provider_response(db::transaction& tx, const due_refund& r, const refund_response& a);
 
 } // namespace coursegate::billing
