@@ -363,6 +363,8 @@ TEST_CASE("the grant stream applies its filter, reports rows that stop matching,
         const auto first = s.grant_issued_event(open, s.boris, 6);
         co_await s.append_event(first);
         auto seen = co_await stream.next_event(20s);
+        if (seen && seen->event == "times") // another test's transaction has held the log back for seconds
+            seen = co_await stream.next_event(20s);
         REQUIRE(seen);
         CHECK(event_json(seen).at("/gone/0") == open); // it may stand on the page as waiting
         CHECK_FALSE(has(event_json(seen).at("/html"), "<tr"));
