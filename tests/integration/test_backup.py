@@ -12,12 +12,14 @@ from support.backups import (
     archive_segment,
     backed_up_installation,
     list_users,
+    migrated_database,
     past_moment,
     postgres,
     refusal,
     sql,
 )
 from support.external_commands import attempt, run
+from support.programs import program
 from support.world import wait
 
 pytestmark = [
@@ -125,7 +127,7 @@ def test_damaged_database_is_detected_and_restored_to_any_moment(installation):
     assert_verification_finds_inconsistent_rows()
 
     archive_segment()
-    assert " new users 1," in run(BACKUP, "restore", "--to", before_clara)
+    assert " new users 1, orders 0, payments 0, refunds 0," in run(BACKUP, "restore", "--to", before_clara)
     assert list_users() == ["anna", "boris", "clara"]
 
     installation.stop()
@@ -237,6 +239,10 @@ def test_a_dropped_database_and_a_new_server_are_restored(installation):
     installation.stop()
     shutil.rmtree(installation.data)
     installation.start_new_server()
+    postgres("createdb", "coursegate")
+    sql(migrated_database(()))
+    for command in ("setup", installation.repository), ("nightly",):
+        assert "the backups of another server" in attempt(BACKUP, *command).stderr
     assert "another PostgreSQL server" in run(BACKUP, "restore")
     installation.restore()
     assert list_users() == ["anna", "clara"]
@@ -278,3 +284,25 @@ def test_a_repository_that_was_set_up_after_a_restore_can_be_restored(installati
     shutil.rmtree(installation.data)
     installation.restore()
     assert list_users() == ["anna"]
+
+
+@core_only
+def test_a_new_key_is_backed_up_before_it_encrypts(installation, monkeypatch):
+    shutil.copy(BACKUP, installation.folder)  # beside the program, as in the package
+    ctl = shutil.copy(program("coursegate-ctl"), installation.folder)
+    monkeypatch.setenv("MIGRATE_DATABASE_URL", f"postgresql:///coursegate?host={installation.folder}&user=owner")
+    installation.settings.write_text(f"SECRET_KEY={'A' * 43}=\n")
+    run(ctl, "rotate-keys")
+    with_both_keys = installation.settings.read_text()
+    installation.repository.chmod(0)
+    assert "could not be backed up" in attempt(ctl, "rotate-keys").stderr
+    assert installation.settings.read_text() == with_both_keys
+    installation.repository.chmod(0o750)
+    run(ctl, "rotate-keys")
+    assert installation.settings.read_text() != with_both_keys
+
+    installation.stop()
+    shutil.rmtree(installation.data)
+    installation.settings.unlink()
+    installation.restore()
+    assert installation.settings.read_text() == with_both_keys

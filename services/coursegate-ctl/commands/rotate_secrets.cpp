@@ -9,6 +9,7 @@
 
 #include "clients/progress_line.hpp"
 #include "clients/settings_store.hpp"
+#include "clients/subprocess.hpp"
 #include "clients/url_credentials.hpp"
 #include "domain/generated_settings.hpp"
 #include "domain/shared_logins.hpp"
@@ -64,6 +65,19 @@ void wait_for_reencryption(db::session& owner, const std::string& list)
                 now.with_old_key));
         before = now;
     }
+}
+
+// Re-encrypted secrets reach the WAL archive within a minute, but the settings are saved only with a backup.
+void back_up_new_key()
+{
+    const auto script = daemon_path("backup");
+    if (::access(script.c_str(), F_OK) != 0)
+        return;
+    const auto done = run_program({script, "--if-configured"}, {}, std::chrono::hours(12));
+    if (done.code != 0)
+        throw std::runtime_error(fmt::format(
+            "{}the new key could not be backed up, so it is not in use yet; repair the backups, then run this command again",
+            done.output));
 }
 
 // Restarts the daemons if they are systemd units. Otherwise it tells the operator to restart them, and
@@ -142,6 +156,7 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
         restart_daemons();
     }
     if (!list.starts_with(fresh)) {
+        back_up_new_key();
         auto others = "," + list + ","; // a restore may have added another key meanwhile
         others.erase(others.find("," + fresh + ","), fresh.size() + 1);
         list = fresh + others.substr(0, others.size() - 1);
