@@ -1,6 +1,8 @@
 // Access expiry for courses and students, the expiry calendar, and enrollment: on pages, in the API and in previews.
 #include "classroom_fixture.hpp"
 
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/profile.hpp"
 #include "storage/catalog/courses.hpp"
 
 #include <algorithm>
@@ -161,6 +163,39 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(c.g.query_value("select string_agg(user_id::text, ' ') from accounts.student_ends") == other);
     c.g.call("DELETE", "/v1/users/" + other, R"({"reason": "asked for it"})");
     CHECK(c.g.count_rows("accounts.student_ends") == 0);
+}
+
+TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the ID applied")
+{
+    const std::string change = GENERATE("none", "unlinked", "erased", "corrected by staff");
+    CAPTURE(change);
+    classroom c;
+    c.g.add_course(6);
+    const auto first = base::parse_uuid(c.anna).value();
+    const auto second = c.add_member("second@example.org", "555555555");
+    c.g.sql(R"(
+    update accounts.users set stepik_user_id = 77, stepik_proved_at = null, stepik_courses = '{5}' where first_name = 'Anna';
+    insert into accounts.student_ends select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77)");
+    if (change == "corrected by staff")
+        REQUIRE(c.g.call("PATCH", "/v1/users/" + c.anna, R"({"stepik_user_id": 78})").status == 200);
+    c.g.run([&]() -> async::task<void> {
+        co_await c.g.db().transact([&](db::transaction& tx) {
+            actor by;
+            by.who = "test";
+            if (change == "unlinked")
+                unlink_identity(tx, by, first, identity_provider::stepik, {}, {});
+            if (change == "erased")
+                delete_account(tx, by, first);
+            identity who;
+            who.provider = identity_provider::stepik;
+            who.subject = "77";
+            link_identity(tx, by, base::parse_uuid(second).value(), who);
+        });
+    });
+    const auto of_second = " where user_id = '" + second + "'";
+    CHECK(c.g.query_value("select array(select course_id from accounts.student_ends" + of_second + ")") ==
+          (change == "corrected by staff" ? "{}" : "{5}"));
+    CHECK(c.g.count_rows("accounts.v_same_person" + of_second) == 1); // no bans or quotas are shared
 }
 
 TEST_CASE("the calendar has each expiry on its last day, for those who see its course", "[calendar]")

@@ -18,6 +18,7 @@ create table former_identities (
     identity_hmac bytea not null,
     released_at timestamptz not null default now(),
     inherited_by uuid, -- the last account that got this account's restrictions
+    courses bigint[], -- for an unverified Stepik ID: it passes on the restrictions in these courses, and nothing else
     primary key (user_id, identity_hmac)
 );
 create index former_identities_by_hmac on former_identities (identity_hmac);
@@ -46,6 +47,9 @@ begin atomic
     where name is not null;
 end;
 
+create function unverified_id_hmac(stepik_user_id bigint) returns bytea language sql stable
+return hmac(convert_to('unverified-stepik/' || stepik_user_id, 'UTF8'), (select key from identity_key), 'sha256');
+
 create function remember_former_identities() returns trigger language plpgsql as $$
 begin
     if new.deleted_at is null then -- an admin who corrects a typo must not tie two strangers together
@@ -56,8 +60,8 @@ begin
     select new.id, * from (select * from accounts.identity_hmacs(old) except select * from accounts.identity_hmacs(new)) lost
     on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null;
     if new.joined_to is not null then
-        insert into accounts.former_identities as f (user_id, identity_hmac, released_at)
-        select new.joined_to, identity_hmac, released_at from accounts.former_identities where user_id = new.id
+        insert into accounts.former_identities as f (user_id, identity_hmac, released_at, courses)
+        select new.joined_to, identity_hmac, released_at, courses from accounts.former_identities where user_id = new.id
         on conflict (user_id, identity_hmac) do update set released_at = greatest(f.released_at, excluded.released_at);
     end if;
     return null;
@@ -75,7 +79,7 @@ begin
     select * into u from accounts.users where id = person;
     return query select o.id from accounts.users o where o.mailbox_id = u.mailbox_id
     union select f.user_id from accounts.former_identities f
-        where f.released_at > now() - interval '1 year' and f.identity_hmac = any (array(
+        where f.courses is null and f.released_at > now() - interval '1 year' and f.identity_hmac = any (array(
             select * from accounts.identity_hmacs(u)
             union all select own.identity_hmac from accounts.former_identities own where own.user_id = u.id));
 end $$;

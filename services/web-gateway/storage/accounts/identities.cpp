@@ -134,6 +134,7 @@ void store_identity(db::transaction& tx, const base::uuid& user_id, identity_pro
         tx.exec(update_telegram, user_id, subject, shown);
         break;
     case identity_provider::stepik:
+        remember_unverified_stepik_id(tx, user_id);
         tx.exec(update_stepik, user_id, subject);
         break;
     }

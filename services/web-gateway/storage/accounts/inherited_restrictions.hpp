@@ -12,6 +12,10 @@ namespace coursegate::web_gateway {
 // Call it before the account is anonymized.
 void retain_restrictions(db::transaction& tx, const base::uuid& user_id);
 
+// Call it before a student removes or replaces the account's Stepik ID. If staff had entered that ID, its next owner
+// inherits the restrictions in the courses where it applied. Staff who correct a typo do not call it.
+void remember_unverified_stepik_id(db::transaction& tx, const base::uuid& user_id);
+
 // Copies the restrictions of the accounts that had one of this account's identities before. It does so once, so that
 // staff can lift them.
 void inherit_restrictions(db::transaction& tx, const base::uuid& user_id);
