@@ -14,6 +14,7 @@
 #include <set>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 namespace coursegate::ctl {
 namespace {
@@ -50,26 +51,52 @@ std::string parse_access_code(std::string text)
     return is_digits_of_length(text, 9) ? text : std::string();
 }
 
-bool is_false_text(const std::string& text)
+// A guess would give access or take it away, so an unknown form stops the import.
+std::runtime_error unreadable_field(const nlohmann::json& row, const std::string& row_name, const char* field)
 {
-    const auto word = base::to_lower(text);
-    return word == "false" || word == "f" || word == "0";
+    return std::runtime_error(
+        fmt::format("{}: {} cannot be read: {}", row_name, field, field_text(row, field)));
 }
 
-// A guess would give access or take it away, so an unknown form stops the import.
+// Reads a boolean or a number. A missing value is true.
+bool read_flag(const nlohmann::json& row, const std::string& row_name, const char* field)
+{
+    const auto word = base::to_lower(field_text(row, field));
+    if (word.empty() || word == "true" || word == "t")
+        return true;
+    if (word == "false" || word == "f")
+        return false;
+    const auto number = nlohmann::json::parse(word, nullptr, false);
+    if (!number.is_number() || number < 0)
+        throw unreadable_field(row, row_name, field);
+    return number > 0;
+}
+
 legacy_password read_password(const nlohmann::json& row)
 {
-    const auto unreadable = [&](const char* field) {
-        return std::runtime_error(fmt::format("passwords of user {}: {} cannot be read: {}",
-            field_text(row, "user_id"), field, field_text(row, field)));
-    };
-    const auto active = base::to_lower(field_text(row, "active"));
-    legacy_password out{field_text(row, "end_date").substr(0, 10), !is_false_text(active)};
+    const auto row_name = "passwords of user " + field_text(row, "user_id");
+    legacy_password out{field_text(row, "end_date").substr(0, 10), read_flag(row, row_name, "active")};
     if (!out.last_day.empty() && !base::parse_iso8601(out.last_day + "T00:00:00Z").has_value())
-        throw unreadable("end_date");
-    if (out.is_active && !active.empty() && active != "true" && active != "t" && active != "1")
-        throw unreadable("active");
+        throw unreadable_field(row, row_name, "end_date");
     return out;
+}
+
+// Only one account can have a Stepik ID, so of several rows the one with the longest access keeps it.
+void resolve_shared_stepik_ids(legacy_export& out)
+{
+    std::map<std::string, legacy_user*> holders;
+    for (auto& p : out.people) {
+        if (p.stepik_user_id.empty())
+            continue;
+        const auto [holder, is_first] = holders.emplace(p.stepik_user_id, &p);
+        if (is_first)
+            continue;
+        auto* loser = p.access.outlasts(holder->second->access) ? std::exchange(holder->second, &p) : &p;
+        out.skipped.push_back(
+            fmt::format("{}: Stepik ID {} also belongs to {}, whose access lasts at least as long",
+                loser->row, holder->first, holder->second->row));
+        loser->stepik_user_id.clear();
+    }
 }
 
 // The values of an ID field that name exactly one user.
@@ -153,7 +180,7 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         p.code = parse_access_code(field_text(row, "boom_password"));
         if (const auto other = codes.find(id); p.code.empty() && other != codes.end())
             p.code = other->second;
-        p.access = legacy_access_of(passwords[id], is_false_text(field_text(row, "video_access")), today);
+        p.access = legacy_access_of(passwords[id], !read_flag(row, p.row, "video_access"), today);
         const auto there = at_telegram.find(field_text(row, "telegram_id"));
         if (there != at_telegram.end()) {
             p.phone = normalize_phone(field_text(*there->second, "phone"), p.row, out);
@@ -173,6 +200,7 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         else
             out.people.push_back(std::move(p));
     }
+    resolve_shared_stepik_ids(out);
     for (const auto& row : tables["telegram_users"])
         if (at_telegram.contains(field_text(row, "id")))
             out.skipped.push_back(

@@ -124,6 +124,17 @@ void report_rows(json_api& gateway, const std::string& path, std::span<const leg
     }
 }
 
+void print_unenforced_limits(std::span<const legacy_user> people)
+{
+    for (const auto& p : people)
+        if (p.access.is_limited() && p.stepik_user_id.empty())
+            fmt::print(
+                "warning: {} ({}) has no Stepik ID, so the end of access does not apply to an account with another email\n",
+                p.row, p.email);
+    if (std::ranges::any_of(people, [](const auto& p) { return p.access.is_limited(); }))
+        fmt::print("warning: buyers that the legacy system created at Boomstream keep their own end dates\n");
+}
+
 void import_users(json_api& gateway, std::span<const legacy_user> people, const user_import_options& options)
 {
     std::map<std::string, int> counts;
@@ -151,6 +162,7 @@ void import_users(json_api& gateway, std::span<const legacy_user> people, const 
     if (options.course_id)
         fmt::print("access: {} gain, {} lose, {} keep, {} stay without, {} as staff have decided\n",
             counts["gains"], counts["loses"], counts["keeps"], counts["stays_ended"], counts["overridden"]);
+    print_unenforced_limits(people);
     if (options.trusts_ids)
         fmt::print(
             "verified IDs of new accounts: {} Telegram, {} Google\n", counts["telegram"], counts["google"]);

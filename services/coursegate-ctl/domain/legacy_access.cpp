@@ -4,6 +4,11 @@
 
 namespace coursegate::ctl {
 
+bool legacy_access::outlasts(const legacy_access& other) const
+{
+    return other.is_limited() && (!is_limited() || last_day > other.last_day);
+}
+
 legacy_access legacy_access_of(
     const std::vector<legacy_password>& passwords, bool is_denied, const std::string& today)
 {

@@ -20,6 +20,7 @@ struct legacy_access
     std::string why_ended{}; // empty: it has not ended
 
     bool is_limited() const { return !last_day.empty() || !why_ended.empty(); }
+    bool outlasts(const legacy_access& other) const;
 };
 
 // The active password that lasts longest decides. Without any password there is no limit.

@@ -99,3 +99,31 @@ TEST_CASE("a limit of access that cannot be read stops the legacy import")
         parse_legacy_export(R"({"users": [], "passwords": [{"user_id": 1, "active": "no"}]})", "", ""),
         "passwords of user 1: active cannot be read: no");
 }
+
+TEST_CASE("video_access is read as a number in any notation")
+{
+    const auto is_denied = [](const std::string& value) {
+        return parse_legacy_export(
+            R"({"users": [{"id": 1, "email": "a@example.org", "video_access": )" + value + "}]}", "", "")
+            .people.at(0)
+            .access.is_limited();
+    };
+    for (const auto* value : {"0", "0.0", "\"0.00\"", "false"})
+        CHECK(is_denied(value));
+    for (const auto* value : {"1", "2.0", "null"})
+        CHECK_FALSE(is_denied(value));
+    CHECK_THROWS_WITH(is_denied("\"no\""), "users 1: video_access cannot be read: no");
+}
+
+TEST_CASE("of legacy users with one Stepik ID, the one with the longest access keeps it")
+{
+    const auto old = parse_legacy_export(R"({"users": [
+        {"id": 1, "email": "a@example.org", "stepik_user_id": 7}, {"id": 2, "email": "b@example.org", "stepik_user_id": 7},
+        {"id": 3, "email": "c@example.org", "stepik_user_id": 7, "video_access": 0}],
+      "passwords": [{"user_id": 1, "end_date": "2025-06-30"}, {"user_id": 2, "end_date": "2026-06-30"}]})",
+        "", "2026-01-02");
+    REQUIRE(old.people.size() == 3);
+    CHECK(old.people[0].stepik_user_id.empty());
+    CHECK(old.people[1].stepik_user_id == "7");
+    CHECK(old.people[2].stepik_user_id.empty());
+}
