@@ -97,6 +97,7 @@ def walk(school, name, person, *, is_thorough=True, time_zone="Europe/Moscow", t
     return [route for route in routes if not any(matches(route, url) for url in urls)]
 
 
+@pytest.mark.long("module-scenarios")
 def test_owner_of_everything_on_a_phone(school):
     assert walk(school, "owner", school.sign_in("student"), is_thorough=False) == []
 

@@ -108,6 +108,7 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
         assert not state.read_bytes(), "a take was claimed while the ffmpeg of the take before still ran"
 
 
+@pytest.mark.long("module-scenarios")
 def test_author_streams_from_the_browser(school):
     world = school.world
     show = add_live_show(school)
