@@ -221,12 +221,14 @@ create view judged_arrivals as
 -- Streams that run, or whose show begins within three hours.
 create function current_streams() returns table (
     show_id uuid, course_id bigint, starts_at timestamptz, changed_at timestamptz, state text)
-language sql stable security definer set search_path = stage, pg_temp as $$
-    select show_id, s.course_id, s.starts_at, s.changed_at, coalesce(t.state, 'waiting')
+language plpgsql stable security definer set search_path = stage, pg_temp as $$
+#variable_conflict use_column
+begin
+    return query select show_id, s.course_id, s.starts_at, s.changed_at, coalesce(t.state, 'waiting')
     from tickets.v_shows s left join streams t using (show_id)
     where s.is_live and s.state <> 'cancelled' and t.state is distinct from 'over'
-        and (t.state in ('live', 'away') or s.starts_at < now() + interval '3 hours' and s.ends_at > now())
-$$;
+        and (t.state in ('live', 'away') or s.starts_at < now() + interval '3 hours' and s.ends_at > now());
+end $$;
 
 -- The origin's last response also grows old while no stage runs, and then no encoder is let in either.
 create view studio_faults as

@@ -113,10 +113,12 @@ end $$;
 
 create function recordings_of_shows()
 returns table (show_id uuid, course_id bigint, title text, state text, problem text, over_at timestamptz, version uuid)
-language sql stable security definer set search_path = stage, pg_temp as $$
-    select r.show_id, s.course_id, s.title, r.state, r.problem, r.over_at, r.version
-    from stage.recordings r join tickets.v_shows s using (show_id)
-$$;
+language plpgsql stable security definer set search_path = stage, pg_temp as $$
+#variable_conflict use_column
+begin
+    return query select r.show_id, s.course_id, s.title, r.state, r.problem, r.over_at, r.version
+    from stage.recordings r join tickets.v_shows s using (show_id);
+end $$;
 
 -- web-gateway reads these two for an upload to Boomstream.
 create view v_recordings as select show_id, course_id, title, version from recordings_of_shows() where state = 'ready';

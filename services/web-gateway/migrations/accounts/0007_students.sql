@@ -136,9 +136,12 @@ create view known_people as
     from users u;
 
 -- Whether the user has ever signed in or linked an external account.
-create function has_signed_in(person uuid) returns boolean language sql stable as $$
-    select exists (select from accounts.audit_log
-        where target = 'user/' || person and what in ('session.start', 'identity.link')) $$;
+create function has_signed_in(person uuid) returns boolean language plpgsql stable
+set plan_cache_mode = force_generic_plan as $$
+begin
+    return exists (select from accounts.audit_log
+        where target = 'user/' || person and what in ('session.start', 'identity.link'));
+end $$;
 
 -- The courses in which a Stepik ID entered by `actor` applies: for an author, their own courses. Null: all.
 create function author_course_scope(actor text) returns bigint[] language sql stable as $$
