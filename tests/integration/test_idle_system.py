@@ -12,7 +12,7 @@ from support.world import World, eventually, services, wait
 WATCHED = "guest-list"
 SECONDS = 35  # longer than the poll intervals of keep-queues and of monitor
 # A second, for each program: about twice what was seen.
-MAX_STATEMENTS = 20
+MAX_STATEMENTS = 10
 MAX_WRITES = 4
 MAX_WRITES_BY_DAEMON = {"monitor": 20, "keep-queues": 50}  # these two look at every queue of the system
 

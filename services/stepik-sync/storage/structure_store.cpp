@@ -227,6 +227,7 @@ async::task<void> structure_store::schedule_full_sync(std::int64_t course_id, ev
 {
     const auto body = [&](db::transaction& tx) {
         tx.exec(connect_course, course_id);
+        tx.wake_after_commit(schedule_topic);
         events::structure_sync_due due;
         due.course_id = course_id;
         due.term = db::get<std::int64_t>(tx.exec(read_term)[0], "term");

@@ -119,7 +119,9 @@ async::task<std::chrono::microseconds> sender::run_once()
     const bool unsettled = co_await enqueue_new_events();
     co_await send_due_deliveries();
     co_await update_metrics();
-    co_return unsettled ? unsettled_poll : db::fallback_interval;
+    if (unsettled)
+        co_return unsettled_poll;
+    co_return has_backlog_ ? metrics_interval : db::fallback_interval;
 }
 
 async::task<void> sender::delete_orphaned_webhooks()
@@ -202,6 +204,7 @@ async::task<void> sender::update_metrics()
     measured_at_ = now;
     auto body = [](db::transaction& tx) { return oldest_due_age(tx); };
     const auto waited = co_await db_.transact(body);
+    has_backlog_ = waited.count() > 0;
     backlog.set(static_cast<double>(waited.count()));
 }
 

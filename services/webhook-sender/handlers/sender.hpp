@@ -46,6 +46,7 @@ private:
     http::client web_;
     async::task_group tries_;
     std::chrono::steady_clock::time_point measured_at_{}, dropped_at_{};
+    bool has_backlog_ = false; // as last measured
     async::loop loop_;
 };
 
