@@ -2,8 +2,8 @@
 # found by the globs; nothing else has to be touched.
 get_filename_component(root ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
 file(GLOB slice_declarations CONFIGURE_DEPENDS ${root}/services/*/slice.json)
-file(GLOB slice_migrations CONFIGURE_DEPENDS ${root}/services/*/migrations/*/*.sql)
-file(GLOB builtin_migrations CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/migrations/*.sql)
+file(GLOB slice_migrations CONFIGURE_DEPENDS ${root}/services/*/migrations/*/*.sql ${root}/services/*/sql/*/*.sql)
+file(GLOB builtin_migrations CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/migrations/*.sql ${CMAKE_CURRENT_SOURCE_DIR}/sql/*.sql)
 
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp)
 set(embedded_files ${slice_declarations} ${slice_migrations} ${builtin_migrations})

@@ -10,6 +10,7 @@ from support.world import ROOT
 COPIED = (
     "CMakeLists.txt",
     "tests/lint/compatibility",
+    "tests/contract/sql-signatures.txt",
     "proto-schemas/*/*",
     "libs/slices/migrations/*",
     "services/*/*.json",
@@ -20,6 +21,7 @@ COPIED = (
 API = "services/guest-list/openapi.yaml"
 EVENT = "services/billing/events/refund_made.v1.schema.json"
 MIGRATIONS = "services/guest-list/migrations/guests"
+SIGNATURES = "tests/contract/sql-signatures.txt"
 SLICE = "services/box-office/slice.json"
 COURSE_FIELD = "course_id: {type: integer, format: int64, minimum: 1}"
 
@@ -49,7 +51,6 @@ def frozen(tmp_path_factory):
     for path in (path for pattern in COPIED for path in ROOT.glob(pattern)):
         (tree / path.relative_to(ROOT)).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(path, tree / path.relative_to(ROOT))
-    (tree / "tests/contract").mkdir()
     set_version(tree, "1.0.0")
     assert "nothing is released yet" in lint(tree).stdout
     assert "is not frozen" in lint(tree, "--release").stderr
@@ -72,6 +73,9 @@ def test_each_incompatible_change_is_named(tree):
         ),
         (f"{MIGRATIONS}/0002_links.sql", "", None, "0002_links.sql was released, and is now missing"),
         (f"{MIGRATIONS}/0000_early.sql", "", "select 1;", "0000_early.sql sorts before a released migration"),
+        (SIGNATURES, "accounts.v_roles: user_id", "accounts.v_roles: id", "view accounts.v_roles was changed"),
+        (SIGNATURES, "has_signed_in(person uuid)", "has_signed_in(id uuid)", "has_signed_in(person uuid) was removed"),
+        (f"{MIGRATIONS}/9000_drop.sql", "", "drop view if exists v_guests cascade;", "no `cascade`"),
         (SLICE, '"order_id uuid"]', '"order_id uuid", "note text"]', "extension point tickets.v_tips was changed"),
         (SLICE, '"view": "tickets.v_streams"', '"view": "tickets.v_live"', "point tickets.v_streams was removed"),
         (SLICE, '"schemas": [', '"schemas": ["seats", ', "the first schema of box-office was changed"),
@@ -109,6 +113,11 @@ def test_each_incompatible_change_is_named(tree):
 def test_additions_pass_and_must_be_frozen_for_a_release(tree):
     assert lint(tree, "--release").returncode == 0
     edit(tree, f"{MIGRATIONS}/9999_notes.sql", "", "alter table guests add note text;")
+    edit(tree, SLICE, '"order_id uuid"]', '"order_id uuid"], "optional_columns": ["note text"]')
+    tips = "view tickets.v_tips: slice text, show_id uuid, order_id uuid"
+    edit(tree, SIGNATURES, tips, f"{tips}, note text")
+    edit(tree, SIGNATURES, "has_signed_in(person uuid)", "has_signed_in(id uuid)")
+    edit(tree, f"{MIGRATIONS}/9000_drop.sql", "", "drop function if exists accounts.has_signed_in;")
     edit(tree, SLICE, '"extension_points": [', '"extension_points": [{"view": "tickets.v_new", "columns": ["a int"]},')
     edit(tree, EVENT, '"properties": {', '"properties": {"reason": {"type": "string"},')
     edit(tree, API, COURSE_FIELD, f"{COURSE_FIELD.replace('1}', '0}')}\n                note: {{type: string}}")

@@ -428,7 +428,7 @@ FAULT_SCENARIOS = [
         20,
         lambda at: at.world.sql(
             "drop view monitor.recent_videos; drop function monitor.events_between, monitor.daemon_liveness;"
-            " delete from monitor.schema_migrations where name ~ '^0002'"
+            " delete from monitor.schema_migrations where name ~ '_queries'"
         ),
         lambda at: at.ctl("migrate"),
         is_alert=False,

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstring>
 #include <map>
 #include <set>
 #include <span>
@@ -56,80 +57,165 @@ std::string quote_schema(const std::string& schema)
     return out + "\"";
 }
 
-std::string hash_of(const migration& m)
+std::string hash_of(const std::string& text)
 {
-    return base::to_hex(base::sha256(m.sql));
+    return base::to_hex(base::sha256(text));
 }
 
-// The hashes of the applied migrations, by "schema/name".
-std::map<std::string, std::string> applied_hashes(transaction& tx, const std::vector<migration>& all)
+// One for each migration. The hash of a repeatable one covers all that it may depend on.
+std::vector<std::string> migration_hashes(const std::vector<migration>& all)
 {
-    std::set<std::string> schemas;
+    std::vector<std::string> out;
+    std::map<std::string, std::string> versioned; // by schema
+    std::string chain;
     for (const auto& m : all)
-        schemas.insert(m.schema);
-    std::map<std::string, std::string> out;
-    for (const auto& schema : schemas) {
-        const auto table = quote_schema(schema) + ".schema_migrations";
-        if (!get<bool>(tx.exec(find_table, schema)[0], "there"))
-            continue;
-        const auto select = "select name, sha256 from " + table;
-        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, db::plan_each_call}))
-            out.emplace(schema + "/" + get<std::string>(row, "name"), get<std::string>(row, "sha256"));
+        if (m.is_repeatable()) {
+            chain = hash_of(chain + versioned[m.schema] + m.sql);
+            out.push_back(chain);
+        }
+        else {
+            out.push_back(hash_of(m.sql));
+            versioned[m.schema] += out.back();
+        }
+    return out;
+}
+
+bool is_newer_version(const std::string& version, const std::string& other = COURSEGATE_VERSION)
+{
+    return ::strverscmp(version.c_str(), other.c_str()) > 0;
+}
+
+std::set<std::string> migrated_schemas(transaction& tx, const std::vector<migration>& all)
+{
+    std::set<std::string> out;
+    for (const auto& m : all)
+        out.insert(m.schema);
+    std::erase_if(
+        out, [&](const auto& schema) { return !get<bool>(tx.exec(find_table, schema)[0], "there"); });
+    return out;
+}
+
+struct migration_history
+{
+    std::map<std::string, std::string> hashes; // by "schema/name"
+    std::string newest_version;
+};
+
+migration_history read_history(transaction& tx, const std::vector<migration>& all)
+{
+    migration_history out;
+    for (const auto& schema : migrated_schemas(tx, all)) {
+        // A database of a build without the column `version` must still be refused for its edited files.
+        const auto select = fmt::format(
+            "select name, sha256, coalesce(to_jsonb(m) ->> 'version', '') as version from {}.schema_migrations m",
+            quote_schema(schema));
+        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, db::plan_each_call})) {
+            out.hashes.emplace(schema + "/" + get<std::string>(row, "name"), get<std::string>(row, "sha256"));
+            if (const auto version = get<std::string>(row, "version");
+                is_newer_version(version, out.newest_version))
+                out.newest_version = version;
+        }
     }
     return out;
 }
 
 migration_state compare_with_applied(transaction& tx, const std::vector<migration>& all)
 {
-    auto hashes = applied_hashes(tx, all);
+    auto history = read_history(tx, all);
+    const auto hashes = migration_hashes(all);
+    const bool is_newer = is_newer_version(history.newest_version);
     migration_state out;
-    for (const auto& m : all) {
-        const auto path = m.schema + "/" + m.name;
-        const auto found = hashes.extract(path);
-        if (found.empty())
-            out.pending.push_back(path);
-        else if (found.mapped() != hash_of(m))
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const auto path = all[i].schema + "/" + all[i].name;
+        const auto found = history.hashes.extract(path);
+        if ((found && found.mapped() == hashes[i]) || (is_newer && all[i].is_repeatable()))
+            continue;
+        if (found && !all[i].is_repeatable())
             out.conflicts.push_back(path + " was edited");
+        else if (is_newer)
+            out.conflicts.push_back(
+                fmt::format("{} can be applied only by version {}", path, history.newest_version));
+        else
+            out.pending.push_back(path);
     }
-    for (const auto& [path, hash] : hashes)
-        out.conflicts.push_back(path + " no longer exists");
+    if (is_newer) {
+        out.newer_version = history.newest_version;
+        return out;
+    }
+    for (const auto& [path, hash] : history.hashes)
+        if (!path.substr(path.find('/') + 1).starts_with(migration::repeatable_prefix))
+            out.conflicts.push_back(path + " no longer exists");
     return out;
+}
+
+// Building an index takes its time, and so may the wait for another run.
+void lock_migrations(transaction& tx)
+{
+    tx.exec_script("set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0;"
+                   "set local client_min_messages = warning");
+    tx.exec(take_advisory_lock, lock_key);
+}
+
+// Records our version before the first change, so that an older one leaves an interrupted upgrade alone, too.
+migration_state begin_migration(transaction& tx, const std::vector<migration>& all)
+{
+    require_unicode(tx);
+    lock_migrations(tx);
+    auto state = compare_with_applied(tx, all);
+    state.require_no_conflicts();
+    if (!state.newer_version.empty())
+        return state;
+    for (const auto& schema : migrated_schemas(tx, all)) {
+        std::vector<std::string> names;
+        for (const auto& m : all)
+            if (m.schema == schema)
+                names.push_back(m.name);
+        const auto update = fmt::format(R"(
+    with removed as (delete from {0}.schema_migrations where name <> all ($2::text[]))
+    update {0}.schema_migrations set version = $1 where version <> $1 and name = any ($2::text[]))",
+            quote_schema(schema));
+        tx.exec(statement{"db.migrations_version", update, db::plan_each_call},
+            std::string(COURSEGATE_VERSION), names);
+    }
+    return state;
 }
 
 constexpr int max_tries = 1200; // a second apart: a dump may take long
 
-bool apply_migration(transaction& tx, const migration& m, bool others_work)
+// Returns whether another run has applied it meanwhile.
+bool apply_migration(transaction& tx, const migration& m, const std::string& hash, bool others_work)
 {
     const auto schema = quote_schema(m.schema);
-    const auto hash = hash_of(m);
-
-    // Building an index takes its time; the lock below may have to wait for another run's.
-    tx.exec_script("set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0");
-    tx.exec(take_advisory_lock, lock_key);
-
+    lock_migrations(tx);
     if (!get<bool>(tx.exec(find_table, m.schema)[0], "there"))
         tx.exec_script(fmt::format(R"(
     create schema if not exists {0};
     create table {0}.schema_migrations (
-      name text primary key, sha256 text not null, applied_at timestamptz not null default now()))",
+      name text primary key, sha256 text not null, version text not null,
+      applied_at timestamptz not null default now()))",
             schema));
 
-    const auto select_hash = fmt::format("select sha256 from {}.schema_migrations where name = $1", schema);
+    const auto select_hash =
+        fmt::format("select sha256, version from {}.schema_migrations where name = $1", schema);
     const auto known = tx.exec(statement{"db.migrations_find", select_hash, db::plan_each_call}, m.name);
     if (!known.empty()) {
-        if (get<std::string>(known[0], "sha256") != hash)
+        if (get<std::string>(known[0], "sha256") == hash)
+            return true;
+        if (!m.is_repeatable() || is_newer_version(get<std::string>(known[0], "version")))
             throw std::runtime_error(
                 fmt::format("another version has just applied a different {}/{}", m.schema, m.name));
-        return true;
     }
 
     tx.exec_script(fmt::format("set local search_path = {}, public", schema));
     if (others_work)
         set_short_lock_timeout(tx);
     tx.exec_script(m.sql);
-    const auto insert =
-        fmt::format("insert into {}.schema_migrations (name, sha256) values ($1, $2)", schema);
-    tx.exec(statement{"db.migrations_remember", insert, db::plan_each_call}, m.name, hash);
+    const auto upsert = fmt::format(R"(
+    insert into {}.schema_migrations (name, sha256, version) values ($1, $2, $3)
+    on conflict (name) do update set sha256 = $2, version = $3, applied_at = now())",
+        schema);
+    tx.exec(statement{"db.migrations_remember", upsert, db::plan_each_call}, m.name, hash,
+        std::string(COURSEGATE_VERSION));
     return false;
 }
 
@@ -156,15 +242,18 @@ migration_state compare_migrations(session& owner, const std::vector<migration>&
 
 std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
 {
-    owner.transact([](transaction& tx) { require_unicode(tx); });
-    compare_migrations(owner, all).require_no_conflicts();
+    const auto state = owner.transact([&](transaction& tx) { return begin_migration(tx, all); });
+    const auto hashes = migration_hashes(all);
     std::vector<applied> out;
     out.reserve(all.size());
-    for (const auto& m : all) {
-        bool was_there = false;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const auto& m = all[i];
+        const auto path = m.schema + "/" + m.name;
+        bool was_there = std::ranges::count(state.pending, path) == 0;
         try {
-            run_schema_change(owner, m.schema + "/" + m.name, max_tries,
-                [&](transaction& tx) { was_there = apply_migration(tx, m, true); });
+            if (!was_there)
+                run_schema_change(owner, path, max_tries,
+                    [&](transaction& tx) { was_there = apply_migration(tx, m, hashes[i], true); });
         }
         catch (const base::dependency_down&) {
             throw;
@@ -184,10 +273,11 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
 
 void migrate(transaction& owner, const std::vector<migration>& all)
 {
-    require_unicode(owner);
-    compare_with_applied(owner, all).require_no_conflicts();
-    for (const auto& m : all)
-        apply_migration(owner, m, false);
+    if (!begin_migration(owner, all).newer_version.empty())
+        return;
+    const auto hashes = migration_hashes(all);
+    for (std::size_t i = 0; i < all.size(); ++i)
+        apply_migration(owner, all[i], hashes[i], false);
 }
 
 } // namespace coursegate::db

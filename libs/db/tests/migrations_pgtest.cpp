@@ -5,6 +5,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <thread>
 
 using namespace coursegate;
@@ -169,4 +170,47 @@ TEST_CASE("several runs at once apply each file once")
         t.join();
     CHECK(failed == 0);
     CHECK(applied == 12);
+}
+
+TEST_CASE("a repeatable migration runs again after a change to it or to what it may read")
+{
+    testkit::database empty(false);
+    auto all = two_migrations();
+    all.push_back({"learning", "sql/010_a.sql", "create or replace view a as select * from lessons"});
+    all.push_back({"access", "sql/010_b.sql", "create or replace view b as select * from learning.a"});
+    const auto count_applied = [&] {
+        return std::ranges::count(db::migrate(empty.owner(), all), false, &db::applied::already_applied);
+    };
+    CHECK(count_applied() == 4);
+    CHECK(count_applied() == 0);
+    all[3].sql += " where id > 0";
+    CHECK(count_applied() == 1);
+    all.insert(
+        all.begin() + 2, {"learning", "0003_add_part.sql", "alter table lessons add part int default 7"});
+    CHECK(count_applied() == 3);
+    CHECK(empty.query_number("select part from access.b") == 7);
+    all[4].name = "sql/020_renamed.sql";
+    CHECK(count_applied() == 1);
+    CHECK(empty.query_number("select count(*) from access.schema_migrations") == 1);
+}
+
+TEST_CASE("a database of a newer version keeps its definitions, and gets no migration")
+{
+    testkit::database empty(false);
+    auto older = two_migrations();
+    older.push_back({"learning", "sql/010_a.sql", "create or replace view a as select 1 as n"});
+    auto newer = older;
+    newer[2].sql = "create or replace view a as select 2 as n";
+    newer.insert(newer.begin() + 2, {"learning", "0003_notes.sql", "create table notes (id int)"});
+    db::migrate(empty.owner(), newer);
+    empty.sql("update learning.schema_migrations set version = '0.9.0'");
+    db::migrate(empty.owner(), newer);
+    CHECK(empty.query_number("select count(*) from learning.schema_migrations where version = '0.9.0'") == 0);
+
+    empty.sql("update learning.schema_migrations set version = '100.0.0'");
+    db::migrate(empty.owner(), older);
+    CHECK(empty.query_number("select n from learning.a") == 2);
+    CHECK(db::compare_migrations(empty.owner(), older).newer_version == "100.0.0");
+    older.insert(older.begin(), {"shop", "0001_orders.sql", "create table orders (id int)"});
+    CHECK_THROWS_WITH(db::migrate(empty.owner(), older), Catch::Contains("only by version 100.0.0"));
 }

@@ -41,6 +41,3 @@ create table leases (
     term bigint not null,
     held_until timestamptz not null
 );
-
--- Shows operators which dead letters were handled after all.
-create view v_handled as select handler, message_id from inbox;

@@ -18,7 +18,6 @@ namespace coursegate::slices {
 
 namespace {
 
-constexpr std::string_view builtin_folder = "libs/slices/migrations/";
 constexpr std::string_view services_folder = "services/";
 
 // The text before and after the first `mark`; nullopt if there is no `mark`.
@@ -31,60 +30,60 @@ std::optional<std::pair<std::string_view, std::string_view>> split_once(
     return std::pair(text.substr(0, at), text.substr(at + mark.size()));
 }
 
-constexpr text_format file_form{
-    "0001_users.sql", [](std::string_view text) {
-        const auto parts = split_once(text, "_");
-        return parts && parts->first.size() == 4 && consists_of(parts->first, "0123456789") &&
-               parts->second.ends_with(".sql") &&
-               is_snake_case_name(parts->second.substr(0, parts->second.size() - 4));
-    }};
-
-// "services/<service>/migrations/<schema>/<file>" as its three names; parse_migration_path() gives nullopt for other files.
-struct migration_path
+template <std::size_t Digits>
+bool is_numbered_sql_file(std::string_view text)
 {
-    std::string service, schema, file;
-};
-
-std::optional<migration_path> parse_migration_path(std::string_view path)
-{
-    const auto parts = path.starts_with(services_folder) ? split_once(path, "/migrations/") : std::nullopt;
-    const auto inner = parts ? split_once(parts->second, "/") : std::nullopt;
-    if (!inner)
-        return std::nullopt;
-    return migration_path{std::string(parts->first.substr(services_folder.size())), std::string(inner->first),
-        std::string(inner->second)};
+    const auto parts = split_once(text, "_");
+    return parts && parts->first.size() == Digits && consists_of(parts->first, "0123456789") &&
+           parts->second.ends_with(".sql") &&
+           is_snake_case_name(parts->second.substr(0, parts->second.size() - 4));
 }
 
-void add_migrations(slice& s)
+struct migration_folder
 {
-    for (const auto& schema : s.schemas) {
-        if (schema == s.schemas.front())
-            for (const auto& f : embedded_files())
-                if (f.path.starts_with(builtin_folder))
-                    s.migrations.push_back(
-                        {schema, std::string(f.path.substr(builtin_folder.size())), std::string(f.content)});
+    std::string_view name;
+    std::string_view name_prefix; // of its db::migrations
+    text_format file_form;
+};
+constexpr migration_folder versioned_folder{"migrations", "", {"0001_users.sql", is_numbered_sql_file<4>}};
+constexpr migration_folder repeatable_folder{
+    "sql", db::migration::repeatable_prefix, {"010_users.sql", is_numbered_sql_file<3>}};
 
-        std::set<std::string> numbers;
-        for (const auto& f : embedded_files()) // sorted by path, so by number
-        {
-            const auto at = parse_migration_path(f.path);
-            if (!at || at->service != s.service || at->schema != schema)
-                continue;
-            const std::string where(f.path);
-            require_format(where, "file name", at->file, file_form);
-            const auto number = at->file.substr(0, 4);
-            if (number == "0000")
-                throw_invalid(where, "0000 is reserved for the built-in migrations");
+// With paths that are relative to the folder, and sorted.
+std::vector<embedded_file> files_below(const std::string& folder)
+{
+    std::vector<embedded_file> out;
+    for (const auto& f : embedded_files())
+        if (f.path.starts_with(folder))
+            out.push_back({f.path.substr(folder.size()), f.content});
+    return out;
+}
+
+void add_migrations(slice& s, const migration_folder& folder)
+{
+    const auto add = [&](const std::string& schema, const embedded_file& f) {
+        s.migrations.push_back(
+            {schema, fmt::format("{}{}", folder.name_prefix, f.path), std::string(f.content)});
+    };
+    for (const auto& f : files_below(fmt::format("libs/slices/{}/", folder.name)))
+        add(s.schemas.front(), f);
+    const auto root = fmt::format("{}{}/{}/", services_folder, s.service, folder.name);
+    for (const auto& f : files_below(root))
+        if (std::ranges::count(s.schemas, f.path.substr(0, f.path.find('/'))) == 0)
+            throw_invalid(root + std::string(f.path), "the service does not declare this schema");
+    for (const auto& schema : s.schemas) {
+        std::set<std::string_view> numbers;
+        for (const auto& f : files_below(root + schema + "/")) {
+            const auto where = fmt::format("{}{}/{}", root, schema, f.path);
+            require_format(where, "file name", std::string(f.path), folder.file_form);
+            const auto number = f.path.substr(0, f.path.find('_'));
+            if (consists_of(number, "0"))
+                throw_invalid(where, "the number 0 is reserved for the built-in migrations");
             if (!numbers.insert(number).second)
                 throw_invalid(where, "another migration has the same number");
-            s.migrations.push_back({schema, at->file, std::string(f.content)});
+            add(schema, f);
         }
     }
-    for (const auto& f : embedded_files())
-        if (const auto at = parse_migration_path(f.path);
-            at && at->service == s.service &&
-            std::find(s.schemas.begin(), s.schemas.end(), at->schema) == s.schemas.end())
-            throw_invalid(std::string(f.path), "the service does not declare this schema");
 }
 
 // The core may still publish work for a disabled module, such as a payment. The binding "*" must not match it:
@@ -111,7 +110,8 @@ std::vector<slice> read_slices(const module_set* modules)
             disabled.push_back(std::move(one));
             continue;
         }
-        add_migrations(one);
+        add_migrations(one, versioned_folder);
+        add_migrations(one, repeatable_folder);
         out.push_back(std::move(one));
     }
     link_slices(out);
@@ -208,14 +208,17 @@ std::vector<db::migration> migrations()
 {
     std::vector<db::migration> out;
     // A module requires more modules in all than any module that it requires, so that number orders them.
-    std::multimap<std::size_t, const slice*> ordered;
-    for (const auto& one : enabled_slices()) {
-        ordered.emplace(one.is_module ? with_required({one.service}).size() : 0, &one);
-        for (const auto& point : one.extension_points)
-            out.push_back(empty_view_migration(point));
+    std::map<std::size_t, std::vector<const slice*>> by_rank;
+    for (const auto& one : enabled_slices())
+        by_rank[one.is_module ? with_required({one.service}).size() : 0].push_back(&one);
+    for (const auto& [rank, group] : by_rank) {
+        for (const auto* one : group)
+            for (const auto& point : one->extension_points)
+                out.push_back(extension_point_migration(point));
+        for (const auto* one : group)
+            out.insert(out.end(), one->migrations.begin(), one->migrations.end());
     }
-    for (const auto& [rank, one] : ordered)
-        out.insert(out.end(), one->migrations.begin(), one->migrations.end());
+    std::ranges::stable_partition(out, [](const db::migration& m) { return !m.is_repeatable(); });
     return out;
 }
 

@@ -1,4 +1,4 @@
-// The files that the build put into the program: services/*/slice.json, services/*/migrations/**.sql, and the
+// The files that the build put into the program: services/*/slice.json, services/*/{migrations,sql}/**.sql, and the
 // built-in migrations of libs/slices.
 #pragma once
 

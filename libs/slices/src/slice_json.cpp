@@ -313,7 +313,7 @@ bool subscribes_to(const slice& s, std::string_view key)
 
 extension_point read_extension_point(const object_reader& m, const slice& owner)
 {
-    m.reject_unknown({"view", "summary", "columns", "on_change"});
+    m.reject_unknown({"view", "summary", "columns", "optional_columns", "on_change"});
     extension_point out;
     out.view = read_own_view(m, "view", owner);
     m.text("summary", title_form); // required, although only the documentation shows it
@@ -323,6 +323,10 @@ extension_point read_extension_point(const object_reader& m, const slice& owner)
     }
     if (out.columns.empty())
         m.throw_invalid("columns", "must list at least one column");
+    for (const auto& column : m.texts("optional_columns", typed_column_form)) {
+        const auto parts = split_once(column, " ");
+        out.columns.push_back({std::string(parts.first), std::string(parts.second), true});
+    }
     if (m.has("on_change"))
         out.on_change = m.text("on_change", table_form);
     return out;

@@ -29,33 +29,31 @@ std::string empty_select_sql(const extension_point& point)
     return out + " where false";
 }
 
-std::string extension_select_sql(const extension_point& point, const extension& part)
-{
-    auto out = fmt::format("select '{}'::text as slice", part.service);
-    for (const auto& c : point.columns)
-        out += fmt::format(R"(, "{0}"::{1} as "{0}")", c.name, c.type);
-    return out + " from " + part.view;
-}
-
-std::string union_select_sql(const extension_point& point, const std::vector<extension>& parts)
-{
-    std::string out;
-    for (const auto& part : parts)
-        out += (out.empty() ? "" : " union all ") + extension_select_sql(point, part);
-    return out.empty() ? empty_select_sql(point) : out;
-}
-
-void require_columns(db::transaction& tx, const extension_point& point, const extension& part)
+std::string extension_select_sql(db::transaction& tx, const extension_point& point, const extension& part)
 {
     std::vector<std::string> names;
     for (const auto& c : point.columns)
         names.push_back(c.name);
-    const auto missing =
-        db::get<std::vector<std::string>>(tx.exec(find_missing, part.view, names)[0], "missing");
+    auto missing = db::get<std::vector<std::string>>(tx.exec(find_missing, part.view, names)[0], "missing");
+    auto out = fmt::format("select '{}'::text as slice", part.service);
+    for (const auto& c : point.columns) {
+        const bool is_omitted = c.is_optional && std::erase(missing, c.name) > 0;
+        out += fmt::format(R"(, {}::{} as "{}")", is_omitted ? "null" : '"' + c.name + '"', c.type, c.name);
+    }
     if (!missing.empty())
         throw std::runtime_error(
             fmt::format("services/{}/slice.json extends {} with {}, which does not exist or lacks {}",
                 part.service, point.view, part.view, fmt::join(missing, ", ")));
+    return out + " from " + part.view;
+}
+
+std::string union_select_sql(
+    db::transaction& tx, const extension_point& point, const std::vector<extension>& parts)
+{
+    std::string out;
+    for (const auto& part : parts)
+        out += (out.empty() ? "" : " union all ") + extension_select_sql(tx, point, part);
+    return out.empty() ? empty_select_sql(point) : out;
 }
 
 void call_on_change(db::transaction& tx, const extension_point& point, std::vector<std::string> services)
@@ -68,11 +66,22 @@ void call_on_change(db::transaction& tx, const extension_point& point, std::vect
 
 } // namespace
 
-db::migration empty_view_migration(const extension_point& point)
+db::migration extension_point_migration(const extension_point& point)
 {
+    auto body = fmt::format("if to_regclass('{0}') is null then create view {0} as {1}; end if;\n",
+        point.view, empty_select_sql(point));
+    for (const auto& c : point.columns)
+        if (c.is_optional)
+            body += fmt::format(R"(
+    if not exists (select from pg_attribute where attrelid = to_regclass('{0}') and attname = '{1}') then
+      execute format('create or replace view {0} as select *, null::{2} as "{1}" from (%s) previous',
+        rtrim(pg_get_viewdef(to_regclass('{0}')), ';'));
+    end if;)",
+                point.view, c.name, c.type);
     const auto dot = point.view.find('.');
-    return {point.view.substr(0, dot), fmt::format("0000_{}.sql", point.view.substr(dot + 1)),
-        fmt::format("create view {} as {};\n", point.view, empty_select_sql(point))};
+    return {point.view.substr(0, dot),
+        fmt::format("{}{}", db::migration::repeatable_prefix, point.view.substr(dot + 1)),
+        fmt::format("do $$ begin {} end $$", body)};
 }
 
 std::vector<extension> extensions_of(const extension_point& point)
@@ -88,14 +97,12 @@ std::vector<extension> extensions_of(const extension_point& point)
 void replace_union_view(
     db::transaction& tx, const extension_point& point, const std::vector<extension>& parts)
 {
-    const auto query = union_select_sql(point, parts);
+    const auto query = union_select_sql(tx, point, parts);
     if (db::get<std::string>(tx.exec(find_joined, point.view)[0], "joined") == query)
         return;
     std::vector<std::string> services;
-    for (const auto& part : parts) {
-        require_columns(tx, point, part);
+    for (const auto& part : parts)
         services.push_back(part.service);
-    }
     db::set_short_lock_timeout(tx);
     tx.exec_script(fmt::format(
         "create or replace view {0} as {1}; comment on view {0} is $sql${1}$sql$", point.view, query));

@@ -11,8 +11,8 @@ namespace coursegate::slices {
 // How often a change of views is tried, a second apart, while a long transaction reads them.
 inline constexpr int max_view_attempts = 120;
 
-// Creates the view without rows.
-db::migration empty_view_migration(const extension_point& point);
+// Creates the view without rows. An existing view keeps its rows, and gets the columns that it lacks.
+db::migration extension_point_migration(const extension_point& point);
 
 // What the enabled slices add to the point.
 std::vector<extension> extensions_of(const extension_point& point);

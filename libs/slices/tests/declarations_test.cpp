@@ -49,19 +49,7 @@ TEST_CASE("migrations reach the program byte for byte")
     const auto sql = slices::all().front().migrations.front().sql;
     CHECK(sql.starts_with("-- All instances together"));
     CHECK(sql.find("create table call_budgets (") != std::string::npos);
-    CHECK(sql.ends_with("$$;\n"));
-}
-
-// Databases keep the hash of this text, so even another space would make them reject an upgrade.
-TEST_CASE("the generated migration of an extension point keeps its released text")
-{
-    const auto all = slices::migrations();
-    const auto found = std::ranges::find(all, "0000_v_tips.sql", &db::migration::name);
-    REQUIRE(found != all.end());
-    CHECK(found->schema == "tickets");
-    CHECK(found->sql == R"(create view tickets.v_tips as select null::text as slice, null::uuid as "show_id")"
-                        R"(, null::uuid as "order_id" where false;)"
-                        "\n");
+    CHECK(sql.ends_with(");\n"));
 }
 
 TEST_CASE("each queue's binding is published by somebody, each view read belongs to somebody")

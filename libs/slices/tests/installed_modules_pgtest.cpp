@@ -120,7 +120,7 @@ TEST_CASE("a module whose installation was interrupted can be removed")
         const slices::scoped_modules chosen(slices::with_required({"stage"}));
         auto begun = slices::migrations();
         std::erase_if(begun, [](const db::migration& m) {
-            return m.schema == "stage" || (m.schema == "tickets" && !m.name.starts_with("0000_v_"));
+            return m.schema == "stage" || (m.schema == "tickets" && m.is_repeatable());
         });
         db::migrate(data.owner(), begun);
     }
@@ -132,7 +132,7 @@ TEST_CASE("modules can be removed after the first migration was interrupted")
 {
     testkit::database empty(false);
     auto begun = slices::migrations();
-    std::erase_if(begun, [](const db::migration& m) { return !m.name.starts_with("0000_v_"); });
+    std::erase_if(begun, [](const db::migration& m) { return m.is_repeatable(); });
     db::migrate(empty.owner(), begun);
     const slices::scoped_modules core_only(slices::module_set{});
     CHECK(slices::remove_disabled_modules(empty.owner()).contains("billing"));

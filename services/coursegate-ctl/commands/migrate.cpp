@@ -58,9 +58,8 @@ void skip_shared_logins(std::vector<slices::role_setting>& roles, const db::sett
         std::erase_if(roles, is_shared);
 }
 
-int print_migration_plan(db::session& owner, const amqp::settings& broker, bool as_json)
+int print_migration_plan(const migration_plan& plan, const amqp::settings& broker, bool as_json)
 {
-    const auto plan = plan_migration(owner, broker);
     const auto missing = amqp::topology_guard(broker, slices::full_topology()).find_missing();
     if (as_json) {
         fmt::print("{}\n", nlohmann::json{{"dry_run", true}, {"migrations", plan.pending},
@@ -86,11 +85,27 @@ migration_plan plan_migration(db::session& owner, const amqp::settings& broker)
     state.require_no_conflicts();
     owner.transact(slices::require_removable);
     require_no_leftover_work(broker);
-    migration_plan out{state.pending, {}};
+    migration_plan out{state.pending, {}, state.newer_version};
     for (const auto& name : owner.transact(slices::installed_modules))
         if (!slices::is_enabled(name))
             out.removed_modules.push_back(name);
+    if (!out.removed_modules.empty())
+        require_current_version(out);
     return out;
+}
+
+void require_current_version(const migration_plan& plan)
+{
+    if (!plan.newer_version.empty())
+        throw std::runtime_error(fmt::format(
+            "version {} has migrated this database, so only that version or a later one can make this change. Nothing was changed",
+            plan.newer_version));
+}
+
+void print_newer_version(const migration_plan& plan)
+{
+    fmt::print("version {} has migrated this database; its schema, privileges and queues stay as they are\n",
+        plan.newer_version);
 }
 
 int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
@@ -121,9 +136,17 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
     require_own_sessions(owner);
     skip_shared_logins(roles, owner);
     db::session session{owner};
+    const auto plan = plan_migration(session, broker); // refuses without locking a table
+    if (!plan.newer_version.empty()) {
+        if (args.has("--json"))
+            fmt::print("{}\n",
+                nlohmann::json{{"migrations", plan.pending}, {"newer_version", plan.newer_version}}.dump(2));
+        else
+            print_newer_version(plan);
+        return 0;
+    }
     if (args.has("--dry-run"))
-        return print_migration_plan(session, broker, args.has("--json"));
-    plan_migration(session, broker); // refuses without locking a table
+        return print_migration_plan(plan, broker, args.has("--json"));
     const auto removed = slices::remove_disabled_modules(session);
 
     const auto topology = slices::full_topology();

@@ -336,7 +336,7 @@ void require_migratable(const setting_values& all)
     const auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
     env.throw_if_errors();
     db::session owner{owner_settings(all)};
-    plan_migration(owner, broker);
+    require_current_version(plan_migration(owner, broker));
 }
 
 void prepare_servers(const setting_values& all)

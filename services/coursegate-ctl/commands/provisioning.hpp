@@ -53,7 +53,7 @@ bool is_broker_local(const setting_values& all);
 // How to connect as the database's owner. Throws base::bad_configuration.
 db::settings owner_settings(const setting_values& all);
 
-// Throws as plan_migration() does, for the servers of these settings.
+// Throws as plan_migration() and require_current_version() do, for the servers of these settings.
 void require_migratable(const setting_values& all);
 
 // Creates the database, its owner and the broker's users, if the servers are on this machine and don't let us

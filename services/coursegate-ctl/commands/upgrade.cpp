@@ -77,6 +77,14 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& argv)
         db::session session{owner}; // closed before the migration needs its place
         return plan_migration(session, broker);
     }();
+    if (!plan.newer_version.empty()) {
+        print_newer_version(plan);
+        if (args.has("--check"))
+            print_running_versions();
+        else
+            restart_daemons();
+        return 0;
+    }
     const auto missing = amqp::topology_guard(broker, slices::full_topology()).find_missing();
     const auto made =
         has_file ? generate_missing_settings(all, settings_by_daemon()) : std::vector<std::string>{};

@@ -4,6 +4,7 @@
 #include "storage/stored_tables.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/db/migrations.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/slices/key_rotation.hpp"
 
@@ -25,8 +26,9 @@ std::string build_dump_header(db::transaction& tx, const std::vector<std::string
         keys += fmt::format("{}\"{}\"", keys.empty() ? "" : ",", base::to_base64(mark.substr(1)));
     for (const auto& schema : schemas) {
         const auto names = fmt::format(
-            "select json_object_agg(name, sha256 order by name collate \"C\")::text as names from {}.schema_migrations",
-            schema);
+            "select json_object_agg(name, sha256 order by name collate \"C\")::text as names from {}.schema_migrations"
+            " where not starts_with(name, '{}')", // the version that loads the dump brings its own views and functions
+            schema, db::migration::repeatable_prefix);
         migrations += fmt::format(R"({}"{}":{})", migrations.empty() ? "" : ",", schema,
             db::get<std::string>(
                 tx.exec(db::statement{"ctl.migration_names", names, db::plan_each_call})[0], "names"));

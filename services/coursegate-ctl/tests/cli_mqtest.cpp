@@ -167,7 +167,8 @@ TEST_CASE("migrate and upgrade refuse a database that another version has migrat
 {
     testkit::database database;
     terminal t(slices::full_topology());
-    database.sql("insert into webhooks.schema_migrations (name, sha256) values ('0900_other.sql', '')");
+    database.sql(
+        "insert into webhooks.schema_migrations (name, sha256, version) values ('0900_other.sql', '', '0.1.0')");
     database.sql("drop schema guests cascade"); // it is migrated before webhooks
     const std::vector<std::vector<std::string>> commands{
         {"migrate"}, {"migrate", "--dry-run"}, {"upgrade", "--check"}};
@@ -178,6 +179,24 @@ TEST_CASE("migrate and upgrade refuse a database that another version has migrat
         CHECK(done.contains("webhooks/0900_other.sql no longer exists. Nothing was changed."));
     }
     CHECK(database.query_number("select count(*) from pg_namespace where nspname = 'guests'") == 0);
+}
+
+TEST_CASE("migrate leaves the views, privileges and queues of a newer version alone")
+{
+    testkit::database database;
+    terminal t(amqp::topology{});
+    database.sql(R"(
+    insert into webhooks.schema_migrations (name, sha256, version) values ('0900_other.sql', '', '100.0.0');
+    create or replace view accounts.v_test_accounts as select 'newer'::text as slice, null::uuid as user_id;
+    comment on view accounts.v_test_accounts is 'newer';
+    grant usage on schema public to public)");
+    const auto done = t.run_ctl({"migrate"}, database.url());
+    INFO(done.output);
+    CHECK(done.code == 0);
+    CHECK(done.contains("version 100.0.0 has migrated this database"));
+    CHECK(database.query_number("select count(*) from accounts.v_test_accounts where slice = 'newer'") == 1);
+    CHECK(database.query_number("select has_schema_privilege('public', 'public', 'usage')::int") == 1);
+    CHECK_FALSE(t.inspect().queue_depth(t.queue_name("boomstream-grant.passes")).has_value());
 }
 
 TEST_CASE("status reports problems by exit code and output")

@@ -37,14 +37,14 @@ std::int64_t load_from_string(
     return ctl::load_dump(owner, keys, order);
 }
 
-// Without the views of the modules on which no other migration builds.
+// Without one table, and with other definitions than ours.
 std::vector<db::migration> earlier_migrations()
 {
     auto out = slices::migrations();
-    const auto left_out = std::erase_if(out, [](const auto& m) {
-        return m.name.ends_with("_views.sql") && (m.schema == "posts" || m.schema == "stage");
-    });
-    REQUIRE(left_out == 2);
+    std::erase_if(out, [](const auto& m) { return m.is_repeatable(); });
+    REQUIRE(std::erase_if(out,
+                [](const auto& m) { return m.schema == "posts" && m.name.ends_with("_clicks.sql"); }) == 1);
+    out.push_back({"posts", "sql/010_former.sql", "create or replace view former as select 1"});
     return out;
 }
 

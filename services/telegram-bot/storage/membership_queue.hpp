@@ -1,4 +1,4 @@
-// telegram.channel_members as a queue of steps. The rules are in 0006_channel_members.sql, which compares
+// telegram.channel_members as a queue of steps. The rules are in 060_channel_members.sql, which compares
 // members with rights, chooses each call and settles it.
 #pragma once
 

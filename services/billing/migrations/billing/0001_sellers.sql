@@ -42,23 +42,3 @@ create table seller_terms (
     primary key (seller_id, since),
     check (cardinality(refund_days) = cardinality(refund_percents))
 );
-
-create view v_reserved_courses as
-    select course_id, for_buyers_since as since, '/shop?course=' || course_id as path, free_lessons
-    from seller_courses where for_buyers_since is not null;
-
--- Whether the person is an admin or, in each course of the seller, an author or a member with all of `needed`.
-create function can_manage_shop(person uuid, seller uuid, needed text[]) returns boolean language sql stable as $$
-    select not exists (select from billing.seller_courses c where c.seller_id = seller
-        and not exists (select from accounts.v_roles r where r.user_id = person
-            and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id)))
-        and not exists (select from accounts.v_team_members m
-            where m.user_id = person and m.course_id = c.course_id and m.rights @> needed)) $$;
-
--- The footer of every page links to the seller's terms.
-create view v_sellers_with_terms as
-    select distinct seller_id, '/shops/' || seller_id || '/terms' as path from seller_terms;
-
-create view v_seller_names as select course_id, name from seller_courses join sellers using (seller_id);
-
-create view v_seller_courses as select course_id, seller_id from seller_courses;

@@ -115,17 +115,3 @@ create table waiting_notices (
 );
 
 create sequence lease_tokens;
-
--- A task with its display columns. "fulfilment.lease" adds the same to the tasks that it has just changed.
-create view task_rows as
-    select t.task_id, t.number, t.package_id, t.order_id, t.user_id, t.day, t.address, t.words, t.fields, t.state,
-        t.tries, t.free_at, t.due_at, t.token, t.worker_id, t.begun, t.leased_at, t.leased_until, t.created_at,
-        t.ended_at, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
-        coalesce(w.name, '') as worker
-    from tasks t join packages p using (package_id) left join files f using (task_id)
-    left join lease_ends l on l.token = t.token left join workers w on w.worker_id = t.worker_id;
-
--- The course's authors, and the members of its team who review homework.
-create function reviewers_of(course bigint) returns table (user_id uuid) language sql stable as $$
-    select user_id from accounts.v_roles where role = 'author' and course_id = course
-    union select user_id from accounts.v_team_members where course_id = course and 'homework' = any (rights) $$;

@@ -47,14 +47,6 @@ create table videos (
 );
 create index videos_by_time on videos (confirmed_at);
 
--- A school that enables monitor later sees its last day's figures at once. These videos bypass the event log, so they
--- reach neither the counters behind the alerts nor the trace collector.
-insert into videos (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, exported_at)
-    select grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, now()
-    from access.v_grants
-    where lane = 'fresh' and seen_at is not null and confirmed_at > now() - interval '24 hours'
-        and coalesce(passed_after, seen_at) > confirmed_at - interval '1 day';
-
 -- Canary runs. A run entitles the canary student to a lesson until the run locks it again.
 create table rounds (
     round_id uuid primary key, -- also the ID of the sync request
@@ -79,18 +71,3 @@ create table outages (
     primary key (part, began_at)
 );
 create unique index outages_open on outages (part) where ended_at is null;
-
--- The entitlement expires even if no instance ends it.
-create view v_entitlements as
-    select user_id, course_id, lesson_id, opened_at as since, opened_at + interval '10 minutes' as until, 'canary' as source,
-           false as by_rule, null::text as cause
-    from rounds where opened_at is not null and closed_at is null;
-
--- An outage concerns every author, so Today shows it.
-create view v_today as
-    select 'outages' as kind, null::bigint[] as courses, began_at as since, '/admin/trouble' as path,
-           null::text as currency, null::bigint as amount, null::text as title, null::text as time_zone, false as is_at_venue
-    from outages where ended_at is null;
-
--- The canary student gets no certificate and is on no leaderboard.
-create view v_canary as select user_id from rounds order by began_at desc limit 1;

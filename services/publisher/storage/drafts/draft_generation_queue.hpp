@@ -21,7 +21,7 @@ inline constexpr std::int64_t reserved_tokens_per_call =
     5'000;                                   // reserved until the provider names the real number
 inline constexpr int max_pending_drafts = 4; // of one author
 
-// What staff may read of a row of `drafts`; 0003_drafts.sql explains the columns.
+// What staff may read of a row of `drafts`; 0002_drafts.sql explains the columns.
 struct draft
 {
     base::uuid draft_id{};

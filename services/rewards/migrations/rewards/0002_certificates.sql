@@ -85,18 +85,6 @@ create table erased_credentials (
     reason text not null
 );
 
-create view revoked_versions as
-    select certificate_id, i.credential_id, case c.state when 'withdrawn' then 'withdrawn' else 'replaced' end as reason
-    from certificates c join issues i using (certificate_id) where c.state = 'withdrawn' or i.version < c.version;
-
-create function erase_certificates(ids uuid[]) returns void language sql as $$
-    select from rewards.certificates where certificate_id = any (ids) order by certificate_id for update;
-    insert into rewards.erased_credentials
-        select credential_id, reason from rewards.revoked_versions where certificate_id = any (ids);
-    with gone as (delete from rewards.certificates where certificate_id = any (ids) returning code, version, state)
-    insert into rewards.erased_codes select code, state = 'withdrawn' from gone where version > 0 on conflict do nothing
-$$;
-
 -- Staff had revoked this certificate of an erased account. Rows are kept for a year.
 create table retained_revocations (
     design_id uuid not null references designs on delete cascade,
@@ -104,16 +92,7 @@ create table retained_revocations (
     primary key (design_id, user_id)
 );
 
--- A refund is no sanction: the certificate can be bought again.
-create view staff_revocations as
-    select design_id, user_id from certificates where withdrawn_by is not null
-    union all select design_id, user_id from retained_revocations;
 create index certificates_revoked_by_staff on certificates (design_id, user_id) where withdrawn_by is not null;
-
--- The certificates that an account cannot earn, because staff revoked them in another account of the person.
-create view inherited_revocations as
-    select p.user_id, r.design_id from accounts.v_same_person p join staff_revocations r on r.user_id = p.other_id
-    where p.other_id <> p.user_id;
 
 -- storage/certificates/issuance_queue.hpp
 create table due (
@@ -124,63 +103,3 @@ create table due (
     primary key (design_id, user_id)
 );
 create index due_in_order on due (is_bulk, since);
-
--- Users who do not count as students of these courses: the school's staff, the courses' authors and teams, their
--- teachers on Stepik, and the canary. No row is null.
-create function excluded_users(courses bigint[]) returns table (stepik_user_id bigint) language sql stable as $$
-    select e.stepik_user_id from learning.v_enrolments e where e.course_id = any(courses) and e.is_teacher
-    union
-    select s.stepik_user_id from accounts.v_students s
-    where s.stepik_user_id is not null and s.user_id in (
-        select r.user_id from accounts.v_roles r where r.course_id is null or r.course_id = any(courses)
-        union all select t.user_id from accounts.v_team_members t where t.course_id = any(courses)
-        union all select c.user_id from accounts.v_test_accounts c)
-$$;
-
--- `missing`: what an earned certificate waits for, of exam, purchase and name. The page is /certificates/<code>.
-create view v_certificates as
-    select c.user_id, c.design_id, d.courses, coalesce(i.paper ->> 'title', d.title) as title, d.exam_id, c.code,
-           c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared,
-           (i.paper ->> 'date')::timestamptz as completed_at
-    from certificates c join designs d using (design_id)
-    left join issues i using (certificate_id, version)
-    where d.is_on or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
-
-create view certificates_personal_data as
-    select c.user_id, jsonb_strip_nulls(jsonb_build_object('certificate', d.title, 'code', c.code, 'state', c.state,
-        'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'withdrawn_at', c.withdrawn_at,
-        'withdrawn_reason', c.withdrawn_reason, 'stepik_user_id', c.stepik_user_id,
-        'versions', (select jsonb_agg(i.paper || jsonb_build_object('jws', i.jws) order by i.version)
-            from issues i where i.certificate_id = c.certificate_id))) as data,
-        null::bigint[] as courses
-    from certificates c join designs d using (design_id);
-
-create view certificates_faults as
-    select 'certificates' as kind, null::bigint as course_id, null::uuid as user_id, min(since) as since,
-        count(*) as n, 0::bigint as people, null::text as detail, null::jsonb as reasons
-    from due where since < now() - interval '5 minutes' having count(*) > 0;
-
--- For the dashboard and the bot. `path` is the page of the student's next step. A POST to `publish_path` makes a
--- private certificate public.
-create view v_awards as
-    select user_id, courses, state, earned_at,
-        case when state = 'issued' and not is_shared then '/certificates/' || code || '/share' end as publish_path,
-        case when missing[1] <> 'exam' or exam_id is not null then missing[1] end as missing,
-        case when state <> 'earned' then '/certificates/' || code
-            when missing[1] = 'exam' and exam_id is not null then '/exams/' || exam_id else '/certificates' end as path
-    from v_certificates;
-
-create view v_award_courses as select unnest(courses) as course_id, '/certificates' as path from designs where is_on;
-
-create view certificates_today as
-    select 'certificate_issued' as kind, d.courses, c.issued_at as since, '/admin/rewards' as path,
-           null::text as currency, null::bigint as amount
-    from certificates c join designs d using (design_id)
-    where c.issued_at > now() - interval '25 hours' and c.state = 'issued'
-    union all
-    -- The student has a day to type the name. After a month the line stops asking the staff.
-    select 'certificate_without_name', d.courses, c.earned_at, '/admin/rewards/certificates/' || c.certificate_id,
-           null, null
-    from certificates c join designs d using (design_id)
-    where c.missing = '{name}' and c.state = 'earned' and d.is_on
-      and c.earned_at between now() - interval '30 days' and now() - interval '1 day';

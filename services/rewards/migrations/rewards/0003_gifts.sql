@@ -91,22 +91,3 @@ create index purchases_by_user on purchases (user_id);
 create index purchases_by_person on purchases (coalesce(user_id, erased_user_id));
 create index purchases_by_occasion on purchases (occasion_at);
 create index purchases_by_rule on purchases (rule_id, answered_at);
-
-create view gifts_personal_data as
-    select user_id, jsonb_build_object('gift', emoji, 'stars', stars, 'for_courses', courses, 'state', state,
-        'at', asked_at) as data, null::bigint[] as courses
-    from purchases where user_id is not null and channel is null and state <> 'skipped'
-    union all
-    select user_id, jsonb_build_object('told_of_new_gifts_of_bot', bot), null from gift_watchers
-    union all
-    select user_id, jsonb_build_object('asked_to_open_bot', bot), null from gift_invitations;
-
-create view gifts_today as
-    select 'gift_finishers' as kind, courses, waiting_since as since, '/admin/gifts?bot=' || bot as path,
-        'XTR' as currency, unnest(for_finishers) as amount
-    from gift_bots
-    union all
-    select 'gift_news', courses, waiting_since, '/admin/gifts?bot=' || bot, 'XTR', unnest(for_new_gifts) from gift_bots
-    union all
-    select 'gift_rules', b.courses, r.changed_at, '/admin/gifts/rules/' || r.rule_id, null, null
-    from gift_rules r join gift_bots b using (bot) where r.stopped_by is not null;

@@ -1,4 +1,4 @@
-// Writes and reads the messages and reactions of a stream's chat. The rules are in 0003_chat.sql.
+// Writes and reads the messages and reactions of a stream's chat. The rules are in 030_chat.sql.
 #pragma once
 
 #include "coursegate/base/money.hpp"

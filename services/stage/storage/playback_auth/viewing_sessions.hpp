@@ -1,4 +1,4 @@
-// Who may watch a stream, and the viewing sessions that hold the tokens. 0002_viewing_sessions.sql has the rules.
+// Who may watch a stream, and the viewing sessions that hold the tokens. 020_viewing_sessions.sql has the rules.
 #pragma once
 
 #include "domain/streams/stream.hpp"

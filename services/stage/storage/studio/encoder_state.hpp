@@ -1,4 +1,4 @@
-// Encoder reports from the origin, and the resulting stream states. The rules are in 0001_streams.sql. Every function
+// Encoder reports from the origin, and the resulting stream states. The rules are in 010_streams.sql. Every function
 // is idempotent and safe to run in several instances.
 #pragma once
 

@@ -100,32 +100,3 @@ create table step_sources (
     block text not null, -- JSON as Stepik sent it, with the right answers; empty: Stepik did not give the step
     primary key (course_id, step_id)
 );
-
-create view v_structure as
-    select l.course_id, l.module_id, m.position as module_position, m.title as module_title,
-           l.lesson_id, l.position as lesson_position, l.title as lesson_title, l.gradable_steps,
-           l.vanished_at is not null as vanished
-    from stepik_lessons l
-    join stepik_modules m using (course_id, module_id);
-
--- The position of each step, so that pages can say "step 3" instead of Stepik's id.
-create view v_steps as
-    select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable
-    from stepik_steps s
-    join stepik_lessons l using (course_id, lesson_id)
-    where s.vanished_at is null and l.vanished_at is null;
-
--- Courses in which only students who have connected Stepik are visible.
-create view v_token_courses as select course_id, needed_plan from courses where progress_source = 'student_tokens';
-
-create view v_covers as select course_id, cover_id, cover from covers;
-
--- A product's page shows how students rate its course on Stepik.
-create view v_ratings as select course_id, rating, reviews from courses where rating > 0 and reviews > 0;
-
-create view v_step_readings as select course_id, request_id, outcome, read_at from step_readings;
-
--- A daemon that reads this view must show its rows to nobody but the course's staff.
-create view v_step_sources as
-    select course_id, step_id, b.block, s.position, lesson_id, l.lesson_title, l.module_position, l.lesson_position
-    from step_sources b join v_steps s using (course_id, step_id) join v_structure l using (course_id, lesson_id);

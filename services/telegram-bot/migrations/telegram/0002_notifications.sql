@@ -109,10 +109,3 @@ create table unasked_notices (
     primary key (user_id, fact)
 );
 create index unasked_notices_counted on unasked_notices (admitted_at) where is_counted;
-
--- Published: the fourth timestamp of a grant.
-create view v_notices as
-    select o.user_id, o.course_id, o.lesson_id, n.channel, n.told_at
-    from openings o join notices n using (notice_id) where n.told_at is not null;
-
-create view v_unasked_notices as select token, user_id, senders from unasked_notices;

@@ -25,6 +25,3 @@ create index feed_of_courses on feed (course_id, recorded_at) where stepik_user_
 -- Passes observed live; backfilled passes say nothing about a particular day.
 create index feed_passes on feed (recorded_at) include (course_id, stepik_user_id, lesson_id)
     where type = 'lesson_passed' and event->'data'->>'backfill' = 'false';
-
--- Published: later daemons catch up from here, then follow their own queue.
-create view v_feed as select seq, xid, event, recorded_at from feed;

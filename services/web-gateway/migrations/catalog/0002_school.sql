@@ -8,5 +8,3 @@ create table school (
     mark bytea, -- PNG, at most 100 KB
     changed_at timestamptz not null default now()
 );
-
-create view v_school as select name, accent from school;

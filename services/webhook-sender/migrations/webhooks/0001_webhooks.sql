@@ -56,20 +56,3 @@ create index webhook_deliveries_due on deliveries (webhook_id, due_at) where sta
 create index webhook_deliveries_of_student on deliveries (webhook_id, about, delivery_id) where state = 'waiting';
 create index webhook_deliveries_taken on deliveries (webhook_id) where taken_until is not null;
 create index webhook_deliveries_by_age on deliveries (created_at);
-
-create view v_personal_data as
-    select user_id, jsonb_build_object('url', url, 'types', types, 'course_id', course_id, 'state', state,
-        'created_at', created_at) as data, null::bigint[] as courses
-    from webhooks where user_id is not null;
-
--- `course` null: of any course.
-create function is_member(person uuid, course bigint) returns boolean language sql stable as $$
-    select exists (select from accounts.v_team_members
-        where user_id = person and course_id = coalesce(course, course_id)) $$;
-
--- Always one row. `teams` is as site::parse_team_rights reads it.
-create function rights_of(person uuid)
-returns table (roles text[], courses bigint[], teams text[]) language sql stable as $$
-    select array(select distinct role from accounts.v_roles where user_id = person),
-        array(select course_id from accounts.v_roles where user_id = person and role = 'author'),
-        array(select course_id || ':' || one from accounts.v_team_members, unnest(rights) one where user_id = person) $$;

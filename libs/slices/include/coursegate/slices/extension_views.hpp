@@ -19,7 +19,8 @@ struct extension_point
     struct column
     {
         std::string name;
-        std::string type; // "bigint[]"
+        std::string type;         // "bigint[]"
+        bool is_optional = false; // null for a slice whose view lacks it
     };
     std::string view;            // "access.v_entitlements"
     std::vector<column> columns; // without the first one, `slice`, which names the source of a row

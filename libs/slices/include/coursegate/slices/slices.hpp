@@ -1,5 +1,5 @@
 // What every service declares of itself, collected at build time from services/*/slice.json and
-// services/*/migrations/**.sql: schemas, role, views it reads, events it publishes, queues it consumes, pages and API
+// services/*/{migrations,sql}/**.sql: schemas, role, views it reads, events it publishes, queues it consumes, pages and API
 // that people reach through web-gateway.
 // `coursegate-ctl migrate`, the daemons and the tests read the same declaration, so a new daemon adds a
 // folder and touches nothing.
@@ -86,8 +86,8 @@ const slice& find(const std::string& service);
 amqp::topology topology_of(const slice& s);
 amqp::topology full_topology();
 
-// The migrations of the enabled slices: a generated one for each extension point, then those of the core, then
-// each module's after those of the modules that it requires. A slice begins with the built-in migrations.
+// The versioned migrations of the enabled slices, and then the repeatable ones. In both groups the core comes first, and
+// a module follows those that it requires. A slice's own files follow its extension points and the built-in files.
 std::vector<db::migration> migrations();
 
 // Creates or alters the login roles and grants each exactly what its slice declares: CONNECT, its own

@@ -1,5 +1,5 @@
 // The ledger of posts in channels: what publisher wants, the next call to Telegram, and its response. The rules are
-// the SQL functions of 0007_channel_posts.sql.
+// the SQL functions of 070_channel_posts.sql.
 //
 // A call is claimed before it is made. After a crash or a lost response the claim expires. An edit or a deletion is
 // then repeated; a new post is searched for in the chat, and sent again only if it is not there. Whatever settles a

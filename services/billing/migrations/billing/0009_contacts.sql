@@ -1,5 +1,0 @@
--- What billing adds to web-gateway's contacts (libs/slices/README.md).
-
-create view v_contacts as
-    select user_id, course_id from order_courses
-    union all select w.user_id, c.course_id from waiting w join product_contents c using (product_id);

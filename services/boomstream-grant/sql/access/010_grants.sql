@@ -1,0 +1,41 @@
+-- Views and functions over the tables of migrations/access/0001_grants.sql.
+
+-- `videos` play through this grant. With `has_group_code`, so does every video of its subscription.
+create or replace view v_grants as
+    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, lane, attempts,
+           provider_reason, next_try_at, passed_after, passed_before, seen_at, wanted_at, asked_at, asked_until,
+           confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, changed_at,
+           entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
+           case when open_scopes = '{*}' then videos else open_scopes end as videos, open_scopes = '{*}' as has_group_code
+    from grants where entitled_by is distinct from 'canary';
+
+create or replace view v_lesson_decision as
+    select d.user_id, d.course_id, d.lesson_id, d.open, d.reason, d.detail, d.decided_at,
+           case when d.reason = 'closed_by_hand' then r.actor end as closed_by,
+           case when d.reason = 'closed_by_hand' then r.reason end as close_reason,
+           case when d.reason = 'granted_by_hand' then r.actor end as granted_by,
+           case when d.reason = 'granted_by_hand' then r.reason end as grant_reason
+    from lesson_decisions d
+    left join lateral (
+        select actor, reason from requests
+        where d.reason in ('closed_by_hand', 'granted_by_hand') and user_id = d.user_id and course_id = d.course_id
+          and lesson_id = d.lesson_id and kind = case d.reason when 'closed_by_hand' then 'revoke' else 'grant' end
+        order by requested_at desc, request_id desc limit 1) r on true;
+
+create or replace view v_requests as
+    select request_id, kind, user_id, course_id, lesson_id, state, detail, at, requested_at, for_student from requests;
+
+-- Keeps grants when the slice that entitled them is removed from the build, since nobody revoked them. A module that
+-- is only disabled held no entitlements, so its grants are revoked as usual.
+create or replace function keep_grants_of_removed_slices(known text[]) returns void language sql as
+    $$ update access.grants set entitled_by = null
+    where entitled_by <> all (known) and entitled_by <> 'canary' and revoked_by is null $$;
+
+-- An entitlement with the source 'canary' only tests that videos unlock. Its grants have that value as entitled_by,
+-- and stay out of v_grants, and so out of authors' lists.
+create or replace view v_trials as
+    select user_id, course_id, lesson_id, state, closing, provider_reason from grants where entitled_by = 'canary';
+
+-- The students whom this transaction has taken from `dirty` (storage/student_batch_loader.cpp).
+create or replace view named_students as
+    select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;

@@ -1,0 +1,51 @@
+-- Problems at Boomstream that only a person can fix (libs/faults).
+
+-- Buyers whose call has been failing, or has had no readable outcome, for two minutes. A retry in the backfill queue
+-- may wait behind a long queue, so one or two errors there are not yet a problem.
+create or replace view failing_calls as
+    select kind, course_id, user_id, since, reason from (
+        select case when state in ('wanted', 'asked') then 'grants_failing' else 'revocations_failing' end as kind,
+               course_id, user_id, coalesce(failing_since, asked_at, created_at) as since, reason,
+               lane = 'fresh' or due_at is null or sum(failures + misses) over (partition by course_id) >= 3 as counts
+        from buyers b
+        where (failures + misses > 0 or asked_until < now()) and state <> 'gone' and (state <> 'live' or extend)
+          and (state <> 'wanted' or ends_at > now()) -- else access has ended, and no call will be made
+          -- These are reported as `refused`.
+          and not exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
+              and b.scope = any (g.scopes) and g.state = 'failed' and g.next_try_at is null)) unsuccessful
+    where counts and since < now() - interval '2 minutes';
+
+-- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take longer
+-- while Boomstream responds. 'epoch' marks a call that was moved to the front (storage/awaited_lesson_priority.hpp).
+create or replace view late_calls as
+    select 'calls_late' as kind, course_id, user_id, greatest(due_at, created_at) as since, null::text as reason
+    from buyers
+    where due_at < now() - interval '3 minutes' and created_at < now() - interval '3 minutes' and failures + misses = 0
+      and (state <> 'wanted' or ends_at > now())
+      and (lane = 'fresh' and not follows and due_at > 'epoch'
+          or not exists (select from provider_health where last_ok_at > now() - interval '3 minutes'));
+
+-- The rows of `refused` name their student, so that readers count each student once.
+create or replace view v_faults as
+    select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since, waiting_fresh + waiting_backfill as n,
+           null::bigint as people, case when reasons is null then problem end as detail, reasons
+    from v_provider_health where not ok
+    union all
+    select kind, course_id, null, min(since), count(*), count(distinct user_id), mode() within group (order by reason), null
+    from (table failing_calls union all table late_calls) c
+    where course_id not in (select course_id from provider_health where not ok) group by kind, course_id
+    union all
+    select 'refused', course_id, user_id, min(changed_at), count(*), count(distinct user_id), coalesce(provider_reason, ''), null
+    from v_grants where state = 'failed' and next_try_at is null group by course_id, user_id, coalesce(provider_reason, '')
+    union all
+    select 'devices', course_id, user_id, min(used_up_at), null, 1, null, null
+    from v_used_up group by course_id, user_id having not bool_and(renew) -- otherwise staff have already acted
+    union all
+    select kind, course_id, null, since, buyers, case when kind in ('buyers_missing', 'codes_shared') then buyers end,
+           concat_ws(': ', nullif(subscription_code, ''), nullif(detail, '')), null
+    from v_findings
+    union all
+    select 'move_stopped', course_id, null, null, waiting, waiting, null, null from v_group_moves where is_stopped and waiting > 0
+    union all
+    select 'free_lessons', course_id, null, null, count(*), null, max(nullif(detail, '')), null
+    from v_free_video_problems group by course_id;

@@ -1,0 +1,112 @@
+-- Views and functions over the tables of migrations/tickets/0001_shows.sql.
+
+-- A shorter delay is still the same occasion.
+create or replace function record_show_postponed() returns trigger language plpgsql as $$
+begin
+    new.postponed_at := least(now(), new.starts_at);
+    return new;
+end $$;
+create or replace trigger record_postponed before update of starts_at on shows for each row
+    when (new.starts_at >= old.starts_at + interval '12 hours') execute function record_show_postponed();
+
+-- `places_of_kinds`: the sum, if each ticket type on sale has a limit. `needs_pass`: a season pass or a course alone
+-- does not let anybody in, because the show has an entrance or limited seats.
+-- A ticket type for the stream only takes no seat in the venue, and Stars may buy it.
+create or replace view show_sizes as
+    select s.show_id, k.places_of_kinds, k.costs_money,
+        not s.is_online or coalesce(s.places, k.places_of_kinds) is not null as needs_pass
+    from shows s cross join lateral (
+        select case when every(places is not null) filter (where admits_to <> 'stream')
+                then (sum(places) filter (where admits_to <> 'stream'))::integer end as places_of_kinds,
+            coalesce(bool_or(amount > 0), false) as costs_money
+        from kinds where show_id = s.show_id and is_on and not is_pass) k;
+
+-- Whether the show's stream has ended, and the ticket type gives neither a seat nor a recording. Reopening the stream
+-- undoes this.
+create or replace function is_ticket_type_expired(s shows, k kinds) returns boolean
+language sql stable security definer set search_path = tickets, pg_temp as $$
+    select (s.is_online or k.admits_to = 'stream') and exists (select from tickets.v_streams t
+        where t.show_id = s.show_id and t.ended_at is not null
+            and (coalesce(k.recording_days, s.recording_days) = 0 or t.began_at is null))
+$$;
+
+-- A draft has nothing here, so nobody has ordered its ticket types. A ticket type that is no longer sold stays, for
+-- its orders.
+create or replace view sold_kinds as
+    select k.kind_id, k.show_id, s.course_id, s.title as page_title, s.title || ': ' || k.title as title, s.about,
+        k.currency, k.amount, k.places, case when k.admits_to <> 'stream' then s.places end as places_of_show,
+        s.starts_at, s.ends_at, s.is_online or k.admits_to = 'stream' as is_online,
+        k.is_on and s.state = 'announced' and (not k.is_pass or exists (select from show_sizes z
+            where z.show_id = s.show_id and z.needs_pass and (z.costs_money or s.audience = 'course')))
+            and not (s.is_live and is_ticket_type_expired(s, k)) as is_on_sale,
+        k.is_pass, s.state = 'cancelled' as is_cancelled, s.time_zone
+    from kinds k join shows s using (show_id) where s.state <> 'draft';
+
+create or replace view v_goods as
+    select kind_id as item_id, course_id, title, '/tickets' as path from sold_kinds
+    union all select kind_id, course_id, title, '/events' from kinds where season is not null;
+
+-- Billing does not know drafts. A show's ID becomes that of a stock as soon as its seats are limited.
+create or replace view v_item_ids as
+    select show_id as item_id, null::text as owner from shows union all select kind_id, null from kinds;
+
+create or replace view v_goods_actions as select kind_id as item_id, 'My tickets' as action_label from sold_kinds;
+
+create or replace view v_goods_displays as
+    select k.kind_id as item_id, '/events/' || show_id || '/posters/' || s.poster_id as image_path,
+        '/tickets?item=' || k.kind_id as confirmation_path
+    from kinds k join shows s using (show_id) where s.state <> 'draft';
+
+create or replace view v_goods_terms as
+    select kind_id as item_id, false as is_once, not is_on_sale as is_paused,
+        'You get your ticket right away.' as about,
+        'A refund cancels the tickets and releases their seats.' as on_refund
+    from sold_kinds;
+
+-- A show without a limit of its own is as large as its ticket types together, and passes take from those seats.
+create or replace view v_stocks as
+    select kind_id as item_id, kind_id as stock_id, places as most from sold_kinds where places is not null
+    union all select kind_id, show_id, places_of_show from sold_kinds where places_of_show is not null
+    union all select k.kind_id, pass.kind_id, z.places_of_kinds
+    from kinds pass join kinds k using (show_id) join shows s using (show_id) join show_sizes z using (show_id)
+    where pass.is_pass and k.is_on and k.admits_to <> 'stream' and s.state <> 'draft' and s.places is null
+        and z.places_of_kinds is not null;
+
+-- Latecomers may buy until the show ends. Free seats invite bots, so an account gets one.
+create or replace view v_listings as
+    select kind_id as item_id, course_id, title, about, currency, amount, 'forever' as term, is_on_sale,
+        ends_at as sells_until, case when not is_cancelled then starts_at end as happens_at, not is_online as is_in_person,
+        case when amount = 0 then 1 else 10 end as most_per_order, case when amount = 0 then 1 end as most_per_person,
+        '/events/' || show_id as path, page_title, is_pass as is_restricted,
+        '/admin/events/' || show_id || '/edit' as staff_path, time_zone
+    from sold_kinds
+    union all -- a season pass may admit to a venue, so Stars don't buy it
+    select kind_id, course_id, title, about, currency, amount, season, is_on, null, null, true, 1, null, '/events', null,
+        false, '/admin/events/seasons', null
+    from kinds where season is not null;
+
+-- `show_changed` signals that a row has changed. Drafts and the link of an online show are excluded.
+create or replace view v_shows as
+    select show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, places, audience,
+        state, sequence, changed_at, '/events/' || show_id as path,
+        '/events/' || show_id || '/posters/' || poster_id as poster_path, is_live
+    from shows where state <> 'draft';
+
+-- DISTINCT also makes PostgreSQL look up this one course, where a plain join would read the students of all courses.
+create or replace function students_of_course(course bigint) returns table (user_id uuid) language sql stable as $$
+    select distinct user_id from accounts.v_course_students where course_id = course and has_access
+$$;
+
+-- This function, buyers_of_item() and students_of_course() have no `security definer`, so that PostgreSQL plans them as
+-- a part of a look-up by user_id. A reader of v_stream_rights therefore needs their views among its `reads`.
+create or replace function staff_of_course(course bigint) returns table (user_id uuid) language sql stable as $$
+    select user_id from accounts.v_roles where course_id = course and role = 'author'
+    union select user_id from accounts.v_team_members where course_id = course
+$$;
+
+-- A ticket type's id is also the id of its product in billing.
+create or replace view v_show_kinds as
+    select show_id, kind_id from kinds where is_on and not is_pass;
+
+create or replace view v_show_posters as
+    select show_id, s.poster_id, p.jpeg from posters p join shows s using (show_id) where s.state <> 'draft';

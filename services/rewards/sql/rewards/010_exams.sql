@@ -1,0 +1,70 @@
+-- Views and functions over the tables of migrations/rewards/0001_exams.sql.
+
+-- A row for each bought attempt that no attempt has used.
+create or replace function unused_paid_attempts(exam uuid, person uuid) returns table (order_id uuid) language sql stable as $$
+    select b.order_id
+    from accounts.v_bought_goods b, generate_series(1, b.quantity - b.returned
+        - (select count(*) from rewards.sittings s where s.order_id = b.order_id and s.exam_id = exam))
+    where b.user_id = person and b.item_id = exam and (b.until is null or b.until > now())
+$$;
+
+create or replace function free_attempts_left(exam uuid, person uuid) returns integer language sql stable as $$
+    select greatest(0, e.tries
+        + (select coalesce(sum(g.tries), 0)::integer from rewards.given_tries g where g.exam_id = exam and g.user_id = any (p.ids))
+        - (select coalesce(sum(r.used), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
+        - (select count(*)::integer from rewards.sittings s
+        where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = any (p.ids)
+            or s.stepik_user_id = (select a.stepik_user_id from accounts.v_students a where a.user_id = person))))
+    from rewards.exams e, (select array_agg(other_id) as ids from accounts.v_same_person where user_id = person) p
+    where e.exam_id = exam
+$$;
+
+create or replace function attempts_left(exam uuid, person uuid) returns integer language sql stable as $$
+    select rewards.free_attempts_left(exam, person) + (select count(*)::integer from rewards.unused_paid_attempts(exam, person))
+$$;
+
+create or replace function gateway_is_connected() returns boolean language sql stable as $$
+    select exists (select from pg_stat_activity where datname = current_database() and application_name = 'web-gateway')
+$$;
+
+-- How long an attempt has gone without a heartbeat at `moment`, if that is an outage. The grace period covers shorter
+-- gaps.
+create or replace function outage_duration(started_at timestamptz, beat_at timestamptz, moment timestamptz) returns interval
+language sql immutable as $$
+    select case when moment - greatest(started_at, beat_at) > interval '3 seconds'
+        then moment - greatest(started_at, beat_at) else interval '0' end
+$$;
+
+-- Attempts with an outage counted that no heartbeat has ended yet. So an answer that comes before the first heartbeat
+-- is in time.
+create or replace view timed_sittings as
+    select s.sitting_id, s.exam_id, s.user_id, s.is_trial, s.started_at, t.ends_at, s.handed_in_at,
+        s.handed_in_at is null and statement_timestamp() <= t.ends_at + interval '5 seconds' as is_open,
+        case when s.handed_in_at is null
+            then greatest(0, extract(epoch from t.ends_at - statement_timestamp()) * 1000) else 0 end::bigint as ms_left,
+        extract(epoch from s.given_back + o.outage)::integer as given_back_seconds,
+        jsonb_array_length(s.questions) as question_count, s.pass_percent, s.right_count, s.is_passed
+    from sittings s
+    cross join exam_clock c
+    cross join lateral (select case when s.handed_in_at is null
+        then outage_duration(s.started_at, c.beat_at, statement_timestamp()) else interval '0' end as outage) o
+    cross join lateral (select s.ends_at + o.outage as ends_at) t;
+
+-- A person's own answers, without what would reveal the correct ones.
+create or replace view sittings_personal_data as
+    select s.user_id, jsonb_build_object('exam', e.title, 'started_at', s.started_at, 'handed_in_at', s.handed_in_at,
+        'questions', jsonb_array_length(s.questions), 'right', s.right_count, 'is_passed', s.is_passed,
+        'stepik_user_id', s.stepik_user_id,
+        'answers', (
+            select jsonb_agg(jsonb_build_object('question', s.questions -> a.nth -> 'text',
+                'answer', case when jsonb_typeof(a.given) = 'string' then a.given else (
+                    select jsonb_agg(s.questions -> a.nth -> 'options' -> picked::integer -> 'text')
+                    from jsonb_array_elements(a.given) picked) end) order by a.nth)
+            from answers a where a.sitting_id = s.sitting_id)) as data,
+        array[e.course_id] as courses
+    from sittings s join exams e using (exam_id);
+
+create or replace view given_tries_personal_data as
+    select g.user_id, jsonb_build_object('exam', e.title, 'given_tries', g.tries, 'given_at', g.given_at) as data,
+        null::bigint[] as courses
+    from given_tries g join exams e using (exam_id);

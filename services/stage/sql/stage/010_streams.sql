@@ -1,0 +1,215 @@
+-- Views and functions over the tables of migrations/stage/0001_streams.sql.
+
+-- Updates the timestamps and history when `state` changes. Ending a stream also revokes its key and encoder.
+create or replace function record_stream_state() returns trigger language plpgsql as $$
+begin
+    new.state_since := now();
+    new.ended_at := case when new.state = 'over' then coalesce(new.ended_at, now()) end;
+    new.began_at := case when new.state = 'live' then coalesce(new.began_at, now())
+        when new.state <> 'waiting' then new.began_at end;
+    new.planned_at := case when new.state not in ('waiting', 'rehearsal') then
+        coalesce(new.planned_at, (select starts_at from tickets.v_shows where show_id = new.show_id)) end;
+    if new.state = 'over' then
+        new.key_salt := gen_random_uuid();
+        new.encoder_id := null;
+    end if;
+    insert into stage.stream_states (show_id, state) values (new.show_id, new.state);
+    return new;
+end $$;
+create or replace trigger record_state_change before update of state on streams
+    for each row when (old.state <> new.state) execute function record_stream_state();
+
+-- A cancelled show is over at once, whatever its row says.
+create or replace function live_shows() returns table (
+    show_id uuid, number integer, course_id bigint, title text, starts_at timestamptz, ends_at timestamptz,
+    time_zone text, poster_path text, is_cancelled boolean, state text, began_at timestamptz, ended_at timestamptz,
+    place text)
+language sql stable as $$
+    select s.show_id, s.number, s.course_id, s.title, s.starts_at, s.ends_at, s.time_zone, s.poster_path,
+        s.state = 'cancelled', case when s.state = 'cancelled' then 'over' else coalesce(t.state, 'waiting') end,
+        t.began_at, coalesce(t.ended_at, case when s.state = 'cancelled' then s.changed_at end), s.place
+    from tickets.v_shows s left join stage.streams t using (show_id) where s.is_live
+$$;
+
+-- Only the author makes a stream live. After an interruption it resumes by itself.
+create or replace function state_with_encoder(state text) returns text language sql immutable as $$
+    select case state when 'waiting' then 'rehearsal' when 'away' then 'live' else state end
+$$;
+
+create or replace function state_without_encoder(state text) returns text language sql immutable as $$
+    select case state when 'live' then 'away' when 'rehearsal' then 'waiting' else state end
+$$;
+
+-- Applies state transitions caused by time and by changes to the show.
+create or replace function advance_stream_states() returns void language sql as $$
+    with due as (
+        select t.show_id, t.state as seen, case
+            when s.state = 'cancelled' then 'over'
+            when t.state in ('away', 'over') and s.starts_at > greatest(t.planned_at, now() + interval '30 minutes')
+                then 'waiting' -- the show was postponed
+            when t.state = 'away' and now() > greatest(t.state_since, s.starts_at) + interval '30 minutes' then 'over'
+            when s.is_live is not true then stage.state_without_encoder(t.state)
+            else t.state end as state, s.is_live is true as is_live
+        from stage.streams t left join tickets.v_shows s using (show_id)
+        where t.state <> 'over' or s.starts_at > now())
+    update stage.streams t set state = d.state, encoder_id = case when d.is_live then t.encoder_id end
+    from due d where d.show_id = t.show_id and t.state = d.seen and d.state <> d.seen
+$$;
+
+-- The origin has not responded. After five seconds of that, viewers have no video. The encoder stays allowed, in case
+-- only the network path from here to the origin is broken.
+create or replace function record_origin_outage() returns void language sql as $$
+    update stage.origin_health set silent_since = now() where silent_since is null;
+    update stage.streams set state = stage.state_without_encoder(state)
+    from stage.origin_health
+    where encoder_id is not null and state in ('live', 'rehearsal')
+        and greatest(silent_since, encoder_since) < now() - interval '5 seconds'
+$$;
+
+-- Reconciles the streams with the origin's response, which was requested at `asked_at`. `seen` has an object for each
+-- connection that sends: `name`, `client_id` and the first columns of `arrivals`. Returns the connections to drop.
+create or replace function reconcile_with_origin(seen jsonb, asked_at timestamptz) returns table (name text, client_id bigint)
+language plpgsql as $$
+declare
+    t record;
+    found_one jsonb;
+    is_hanging boolean;
+begin
+    update stage.origin_health set answered_at = now(), silent_since = null;
+    for t in select * from stage.streams where encoder_since is not null order by show_id for no key update loop
+        select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
+        if (found_one->>'client_id')::bigint = t.encoder_id then
+            insert into stage.arrivals as a (show_id, width, height, frame_rate, video_codec, audio_codec,
+                kbit_per_second, keyframe_seconds, bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds,
+                is_slow, last_segment_ms)
+            select t.show_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds,
+                bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds, is_slow, last_segment_ms
+            from jsonb_populate_record(null::stage.arrivals, found_one)
+            on conflict (show_id) do update set (width, height, frame_rate, video_codec, audio_codec, kbit_per_second,
+                keyframe_seconds, bytes, grown_at) = (excluded.width, excluded.height, excluded.frame_rate,
+                excluded.video_codec, excluded.audio_codec, excluded.kbit_per_second, excluded.keyframe_seconds,
+                excluded.bytes, case when a.bytes = excluded.bytes then a.grown_at else now() end),
+                has_rare_video_profile = excluded.has_rare_video_profile,
+                has_rare_audio_format = excluded.has_rare_audio_format, lag_seconds = excluded.lag_seconds,
+                is_slow = excluded.is_slow, last_segment_ms = excluded.last_segment_ms
+            returning a.grown_at < asked_at - interval '15 seconds' into is_hanging;
+            -- The origin's own drop_idle_publisher misses a connection that has never sent a frame.
+            update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
+            where show_id = t.show_id and is_hanging;
+            update stage.streams set state = stage.state_with_encoder(state)
+            where show_id = t.show_id and not is_hanging and state in ('waiting', 'away');
+        elsif t.encoder_since < asked_at - interval '5 seconds' then
+            update stage.streams set state = stage.state_without_encoder(state)
+            where show_id = t.show_id and encoder_id is not null;
+            -- Until netcall_timeout has passed, an encoder may still wait for the response of its hook.
+            update stage.streams set encoder_id = null, encoder_since = null
+            where show_id = t.show_id and found_one is null
+                and (encoder_id is null or encoder_since < asked_at - interval '30 seconds');
+        end if;
+    end loop;
+    return query select e->>'name', (e->>'client_id')::bigint from jsonb_array_elements(seen) e
+        where not exists (select from stage.streams u
+            where u.encoder_id = (e->>'client_id')::bigint and u.show_id::text = e->>'name');
+end $$;
+
+-- `findings` name what the author should change; openapi.yaml lists the names.
+create or replace view judged_arrivals as
+    select a.show_id, width, height, nullif(frame_rate, 0) as frame_rate, video_codec, audio_codec, kbit_per_second,
+        round(keyframe_seconds::numeric, 1)::double precision as keyframe_seconds, round(peak_db)::integer as peak_db,
+        array_remove(array[
+            case when video_codec <> 'H264' then 'video_codec' when has_rare_video_profile then 'video_profile' end,
+            case when is_slow then 'slow_encoder' end,
+            case when keyframe_seconds > 1 then 'rare_keyframes' end,
+            case when least(width, height) > 1080 then 'large_picture' end,
+            case when kbit_per_second > 5000 then 'high_bit_rate' end,
+            case when audio_codec = '' then 'no_sound' when audio_codec <> 'AAC' then 'audio_codec'
+                when has_rare_audio_format then 'audio_format'
+                when peak_db is not null and coalesce(heard_at < now() - interval '30 seconds', true) then 'silence'
+                when peak_db >= -0.1 then 'too_loud' end], null) as findings
+    from arrivals a join streams t using (show_id)
+    where t.encoder_id is not null and t.state in ('rehearsal', 'live') and a.bytes > 0;
+
+-- Streams that run, or whose show begins within three hours.
+create or replace function current_streams() returns table (
+    show_id uuid, course_id bigint, starts_at timestamptz, changed_at timestamptz, state text)
+language plpgsql stable security definer set search_path = stage, pg_temp as $$
+#variable_conflict use_column
+begin
+    return query select show_id, s.course_id, s.starts_at, s.changed_at, coalesce(t.state, 'waiting')
+    from tickets.v_shows s left join streams t using (show_id)
+    where s.is_live and s.state <> 'cancelled' and t.state is distinct from 'over'
+        and (t.state in ('live', 'away') or s.starts_at < now() + interval '3 hours' and s.ends_at > now());
+end $$;
+
+-- The origin's last response also grows old while no stage runs, and then no encoder is let in either.
+create or replace view studio_faults as
+    select 'origin_away' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
+        null::bigint as people, null::text as detail, null::jsonb as reasons
+    from current_streams(), origin_health
+    where greatest(answered_at, changed_at) < now() - interval '1 minute' group by course_id;
+
+create or replace view studio_today as
+    select case when c.state in ('live', 'away') then 'stream_running' else 'stream_soon' end as kind,
+        array[c.course_id] as courses, c.starts_at as since, '/admin/events/' || show_id || '/live' as path,
+        null::text as currency, null::bigint as amount, s.title, s.time_zone, not s.is_online as is_at_venue
+    from current_streams() c join tickets.v_shows s using (show_id);
+
+create or replace function end_ingest_session(the_take uuid, why text) returns text language sql as $$
+    update stage.takes set outcome = coalesce(outcome, why) where take_id = the_take;
+    delete from stage.take_pieces where take_id = the_take;
+    select why
+$$;
+
+-- Returns 'begun' (the first chunk after the button), 'taken' (also for a chunk that comes again), 'aired' (taken, and
+-- the session is the stream's video), 'lost' or 'busy' (the page begins a new session), or 'replaced' (another page or
+-- encoder sends now, and the page stops).
+-- Only the author's button takes a stream from another sender: else two senders would push each other out forever.
+create or replace function accept_chunk(the_show uuid, the_filming uuid, the_take bigint, the_piece bigint, the_container text,
+    has_h264 boolean, the_bytes bytea) returns text language plpgsql as $$
+declare
+    t stage.takes;
+    is_pressed boolean := false;
+begin
+    perform pg_advisory_xact_lock(hashtextextended('stage.takes/' || the_show, 0));
+    select * into t from stage.takes where show_id = the_show for no key update;
+    if (t.filming_id, t.take) is distinct from (the_filming, the_take) then
+        if t.filming_id = the_filming and the_take < t.take then
+            return 'lost';
+        end if;
+        is_pressed := the_take = 0 and the_piece = 0;
+        if not is_pressed and (t.filming_id <> the_filming or exists (
+            select from stage.streams s where s.show_id = the_show and s.encoder_id <> t.encoder_id)) then
+            return 'replaced';
+        elsif the_piece > 0 then
+            return 'lost';
+        end if;
+        delete from stage.takes where show_id = the_show;
+        -- Chunks of pages that went away before an instance took them.
+        delete from stage.take_pieces where (take_id, piece) in (select take_id, piece from stage.take_pieces
+            where received_at < now() - interval '1 minute' for update skip locked);
+        insert into stage.takes (show_id, filming_id, take, container, is_h264)
+        values (the_show, the_filming, the_take, the_container, has_h264) returning * into t;
+    end if;
+
+    if t.outcome is not null then
+        return t.outcome;
+    elsif the_piece < t.next_piece then
+        return 'taken';
+    elsif the_piece > t.next_piece then
+        return stage.end_ingest_session(t.take_id, 'lost');
+    end if;
+    -- Chunks that nobody fetches: the session's instance has died or is too slow, or no instance has capacity for the
+    -- session. No camera makes 32 MB in that time.
+    if exists (select from stage.take_pieces p where p.take_id = t.take_id and case when t.fed_since is null
+        then p.received_at < now() - interval '10 s' else greatest(p.received_at, t.fed_since) < now() - interval '4 s' end)
+        or (select sum(length(p.bytes)) from stage.take_pieces p where p.take_id = t.take_id) > 32e6 then
+        return stage.end_ingest_session(t.take_id, case when t.fed_since is null then 'busy' else 'lost' end);
+    end if;
+    insert into stage.take_pieces (take_id, piece, bytes) values (t.take_id, the_piece, the_bytes);
+    update stage.takes set next_piece = the_piece + 1, piece_at = now(), encoder_id = coalesce(encoder_id,
+        (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_since >= t.fed_since))
+    where take_id = t.take_id returning * into t;
+    return case when is_pressed then 'begun'
+        when exists (select from stage.streams s where s.show_id = the_show and s.encoder_id = t.encoder_id) then 'aired'
+        else 'taken' end;
+end $$;

@@ -1,0 +1,19 @@
+-- Other daemons read one view of each kind, which combines the rows of all topics.
+
+create or replace view v_personal_data as
+    select * from gate_personal_data
+    union all select * from chat_personal_data
+    union all select * from player_personal_data
+    union all select * from money_personal_data
+    union all select * from numbers_personal_data
+    union all select user_id, jsonb_build_object('kind', 'saw_stream_key', 'show_id', show_id), null from key_readers;
+
+create or replace view v_faults as
+    select * from recording_faults
+    union all select * from studio_faults;
+
+create or replace view v_today as
+    select * from studio_today;
+
+-- Tickets for a stream are sold before this schema has any row about it, so these shows keep the module enabled.
+create or replace view announced_live_shows as select show_id from tickets.v_shows where is_live and state = 'announced';

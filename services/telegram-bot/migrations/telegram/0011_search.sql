@@ -1,3 +1,0 @@
--- Pages in the staff's search (libs/slices/README.md).
-
-create view v_staff_pages as select '/admin/automatic-letters' as path, 'Automated messages' as page_name;

@@ -1,0 +1,371 @@
+-- Views and functions over the tables of migrations/telegram/0006_channel_members.sql.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- Telegram bans one Telegram account, and the person can link another.
+create or replace function is_banned_in_other_account(m channel_members) returns boolean language plpgsql stable as $$
+declare
+    ids uuid[] := array(select other_id from accounts.v_same_person where user_id = m.user_id);
+begin
+    return exists (select from telegram.retained_bans where channel_id = m.channel_id and user_id = any (ids))
+        or exists (select from telegram.channel_members
+            where channel_id = m.channel_id and user_id = any (ids) and status = 'banned' and telegram_id <> m.telegram_id);
+end $$;
+
+-- The product that sells the channel; one with nothing else comes first. Null: the channel is not on sale.
+create or replace function product_of_channel(channel uuid) returns uuid language sql stable as $$
+    select product_id from catalog.v_item_offers where item_id = channel and state = 'on_sale'
+    order by can_be_paid desc, is_alone desc, created_at desc limit 1
+$$;
+
+-- Why the member has no access. `is_sure`: a record says so, and not just the absence of a row.
+create or replace function access_loss_reason(m channel_members, out loss text, out is_sure boolean) language plpgsql stable as $$
+declare
+    account uuid := coalesce((select joined_to from accounts.v_joined_accounts where user_id = m.user_id), m.user_id);
+begin
+    loss := case
+        when m.why is null then 'never_had'
+        when exists (select from accounts.v_ended_accounts where user_id = account and joined_to is null) then 'erased'
+        when exists (select from accounts.v_students where user_id = account and telegram_id is distinct from m.telegram_id)
+            then 'unlinked'
+        when m.why = 'show' and exists (select from telegram.v_shows
+            where show_id::text = m.source and telegram.show_channel_expiry(ends_at) <= now()) then 'show_over'
+        when m.until <= now() then 'ended'
+        when m.why = 'product' then (select case when is_given then 'revoked' else 'refunded' end
+            from telegram.v_goods_sales where order_id = m.source::uuid and item_id = m.channel_id and state = 'refunded')
+        when m.why = 'show' then (select 'show_cancelled' from telegram.v_shows
+            where show_id = m.source::uuid and state = 'cancelled') end;
+    is_sure := loss is not null;
+    if loss is null and m.why = 'course' then
+        loss := case when exists (
+            select from catalog.v_access_ends where course_id = m.source::bigint and access_until <= now()
+            union all select from accounts.v_student_ends
+            where user_id = account and course_id = m.source::bigint and access_until <= now()) then 'ended'
+            when (select with_course from telegram.channels where channel_id = m.channel_id) then 'course_closed' end;
+    elsif loss is null and m.why = 'show' then
+        loss := (select 'ticket_gone' from telegram.channel_shows where channel_id = m.channel_id and show_id = m.source::uuid);
+    end if;
+    loss := coalesce(loss, 'revoked');
+end $$;
+
+-- A loss without a record must last, so that a view which is empty for a moment removes nobody.
+create or replace function is_due_for_removal(m channel_members) returns boolean language sql stable as $$
+    select m.status = 'inside' and m.is_managed and m.loss is not null
+        and (m.is_sure or (not m.is_held and m.lost_at < now() - interval '20 seconds'))
+$$;
+
+-- The rights of an account that was merged into another count for that other one, before their slices have moved them.
+create or replace function refresh_channel_holders(c channels) returns void language plpgsql as $$
+begin
+    with fresh as materialized (
+        select distinct on (1) coalesce(j.joined_to, r.user_id) as user_id, r.why, r.source, r.until
+        from telegram.channel_rights() r left join accounts.v_joined_accounts j using (user_id)
+        where r.channel_id = c.channel_id and (r.why <> 'staff' or c.username is null)
+        order by 1, r.why <> 'staff', r.until desc, r.why, r.source),
+    gone as (delete from telegram.channel_holders h
+        where h.channel_id = c.channel_id and not exists (select from fresh f where f.user_id = h.user_id))
+    insert into telegram.channel_holders
+    select c.channel_id, * from (select * from fresh
+        except select user_id, why, source, until from telegram.channel_holders where channel_id = c.channel_id) changed
+    on conflict (user_id, channel_id) do update set why = excluded.why, source = excluded.source, until = excluded.until;
+end $$;
+
+-- Records who has gained or lost the channel, and holds back losses that look like a mistake.
+create or replace function reconcile_members(c channels) returns void language plpgsql as $$
+declare
+    unsure integer;
+    managed integer;
+begin
+    update telegram.channel_members m set has_right = true, user_id = h.user_id, why = h.why, source = h.source,
+        until = h.until, loss = null, lost_at = null, is_sure = false, is_held = false
+    from telegram.channel_holders h join accounts.v_students s using (user_id)
+    where h.channel_id = c.channel_id and m.channel_id = c.channel_id and m.telegram_id = s.telegram_id
+        and (m.has_right, m.user_id, m.why, m.source, m.until) is distinct from (true, h.user_id, h.why, h.source, h.until);
+
+    -- Staff who unlink Telegram stay until they link another account.
+    update telegram.channel_members m set has_right = false, lost_at = now(),
+        (loss, is_sure) = (select * from telegram.access_loss_reason(m))
+    where m.channel_id = c.channel_id and m.loss is null and (m.has_right or m.is_managed)
+        and not exists (select from telegram.channel_holders h join accounts.v_students s using (user_id)
+            where h.channel_id = c.channel_id and s.telegram_id = m.telegram_id)
+        and not exists (select from telegram.channel_holders h join accounts.v_students s using (user_id)
+            where h.channel_id = c.channel_id and h.user_id = m.user_id and h.why = 'staff' and s.telegram_id is null);
+
+    select count(*) filter (where loss is not null and not is_sure), count(*) into unsure, managed
+    from telegram.channel_members where channel_id = c.channel_id and status = 'inside' and is_managed;
+    if unsure >= least(100, greatest(10, managed / 2)) or (unsure > 0
+        and not exists (select from catalog.v_course_heads where course_id = c.course_id and state = 'connected')) then
+        update telegram.channel_members set is_held = true
+        where channel_id = c.channel_id and status = 'inside' and is_managed and loss is not null and not is_sure and not is_held;
+    end if;
+end $$;
+
+-- Makes due the members for whom there is a call. A bot can't list a channel's members, so each sweep also asks for a
+-- few: people who have the channel and were never seen, and members whose last check is a day old.
+create or replace function plan_member_calls(c channels) returns void language plpgsql as $$
+begin
+    update telegram.channel_members m set due_at = now()
+    where m.channel_id = c.channel_id and m.due_at is null and ((m.asked_at is not null and m.has_right)
+        or (c.can_restrict and c.username is null and telegram.is_due_for_removal(m)));
+    if c.username is not null or not (c.can_invite or c.can_restrict) then
+        return;
+    end if;
+    insert into telegram.channel_members (channel_id, telegram_id, user_id, doubted_at, due_at)
+    select c.channel_id, s.telegram_id, s.user_id, now(), now()
+    from telegram.channel_holders h join accounts.v_students s using (user_id)
+    where h.channel_id = c.channel_id and s.telegram_id is not null
+        and not exists (select from telegram.channel_members m where m.channel_id = c.channel_id and m.telegram_id = s.telegram_id)
+    limit 5 on conflict do nothing;
+    update telegram.channel_members set doubted_at = now(), due_at = now()
+    where channel_id = c.channel_id and due_at is null and telegram_id in (select telegram_id from telegram.channel_members
+        where channel_id = c.channel_id and due_at is null and status in ('inside', 'manager', 'banned')
+            and coalesce(checked_at, seen_at) < now() - interval '1 day' order by checked_at nulls first limit 5);
+end $$;
+
+-- Sweeps the channels that are due, for about a second. True: more may be due.
+create or replace function sweep_channels() returns boolean language plpgsql set jit = off as $$
+declare
+    c telegram.channels;
+    began timestamptz;
+begin
+    insert into telegram.channel_doors (channel_id) select channel_id from telegram.channels n
+    where course_id is not null and not exists (select from telegram.channel_doors where channel_id = n.channel_id)
+    on conflict do nothing;
+    loop
+        select n.* into c from telegram.channel_doors d join telegram.channels n using (channel_id)
+        where d.sweep_due_at <= now() order by d.sweep_due_at limit 1 for no key update of d skip locked;
+        if not found then
+            return false;
+        end if;
+        began := clock_timestamp();
+        perform telegram.refresh_channel_holders(c);
+        if c.course_id is not null then -- a channel without a course removes nobody
+            perform telegram.reconcile_members(c);
+            perform telegram.plan_member_calls(c);
+        end if;
+        -- A large channel is swept less often. A link older than the bot's administrator role is invalid.
+        update telegram.channel_doors set sweep_due_at = clock_timestamp()
+                + least(interval '15 seconds', greatest(interval '4 seconds', 20 * (clock_timestamp() - began))),
+            link_due_at = case when link_checked_at < c.admin_since and link_due_at > now() + interval '15 seconds'
+                then now() else link_due_at end
+        where channel_id = c.channel_id;
+        if clock_timestamp() > now() + interval '1 second' then
+            return true;
+        end if;
+    end loop;
+end $$;
+
+-- Erases users whose accounts were deleted, and obsolete rows. A member whom the bot admitted keeps its Telegram id
+-- until it is removed.
+create or replace function purge_members() returns void language plpgsql as $$
+begin
+    -- A sweep changes the same rows in another order. It locks its row of channel_doors, which serializes the two.
+    perform from telegram.channel_doors order by channel_id for no key update;
+    update telegram.channel_members m set user_id = j.joined_to from accounts.v_joined_accounts j where j.user_id = m.user_id;
+    delete from telegram.channel_holders h using accounts.v_ended_accounts e where e.user_id = h.user_id;
+    insert into telegram.retained_bans select user_id, channel_id
+    from telegram.channel_members join accounts.v_ended_accounts using (user_id) where status = 'banned' on conflict do nothing;
+    update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_right = false,
+        why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_sure = true, is_held = false
+    where (channel_id, telegram_id) in (
+        select channel_id, telegram_id from telegram.channel_members join accounts.v_ended_accounts using (user_id)
+        union select channel_id, telegram_id from telegram.channel_members join accounts.v_left_chats using (telegram_id)
+        where seen_at <= left_at and user_id is null and loss is distinct from 'erased');
+    delete from telegram.channel_members
+    where not is_managed and not is_leaving and status <> 'ejected'
+        and (loss = 'erased' or (seen_at < now() - interval '90 days'
+            and (status in ('unknown', 'left') or (status = 'banned' and user_id is null))));
+end $$;
+
+create or replace view member_faults as
+    select case when m.is_held then 'channel_removals_held' else 'channel_members_stuck' end as kind, c.course_id,
+        min(coalesce(m.lost_at, m.asked_at)) as since, count(*) as n, c.title
+    from channel_members m join channels c using (channel_id)
+    where c.course_id is not null and c.username is null
+        and ((m.is_managed and m.loss is not null and m.status = 'inside' and (m.is_held or m.lost_at < now() - interval '10 minutes'))
+            or (m.due_at is not null and m.tries >= 5 and (m.asked_at is not null or m.status = 'ejected')))
+    group by 1, c.channel_id;
+
+create or replace view member_personal_data as
+    select m.user_id, jsonb_build_object('telegram_channel', c.title, 'name', m.name, 'username', m.username,
+        'status', m.status, 'seen_at', m.seen_at, 'asked_to_join_at', m.asked_at) as data, null::bigint[] as courses
+    from channel_members m join channels c using (channel_id) where m.user_id is not null;
+
+-- The member with the access that its account has at this moment: a sweep may be seconds old.
+create or replace function with_current_access(m channel_members) returns channel_members language plpgsql stable as $$
+declare
+    account uuid := (select user_id from accounts.v_students where telegram_id = m.telegram_id);
+    holder uuid;
+    r record;
+begin
+    m.has_right := false;
+    m.user_id := coalesce(m.user_id, account);
+    for holder in select account where account is not null
+        union all select user_id from accounts.v_joined_accounts where joined_to = account
+    loop
+        select * into r from telegram.channel_rights() where channel_id = m.channel_id and user_id = holder
+        order by why <> 'staff', until desc, why, source limit 1;
+        if found then
+            select true, account, r.why, r.source, r.until, null, null, false, false
+            into m.has_right, m.user_id, m.why, m.source, m.until, m.loss, m.lost_at, m.is_sure, m.is_held;
+            exit;
+        end if;
+    end loop;
+    return m;
+end $$;
+
+-- What comes next for the member: a method of Telegram's, 'tell_loss', 'tell_wait', or null. Each call about a member
+-- is stored as an intent before it is made. handlers/members/membership_worker.hpp says what a crash does.
+create or replace function next_member_step(m channel_members, c channels) returns text language sql stable as $$
+    select case
+        when m.doubted_at is not null then 'getChatMember'
+        when m.status = 'ejected' then 'unbanChatMember'
+        when m.is_leaving then 'tell_loss'
+        -- The request of a banned person waits in Telegram, where the channel's administrators can approve it.
+        when m.asked_at is not null and m.has_right then
+            case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
+        -- A request by another link, to a channel that is not on sale, is the author's own business.
+        when m.asked_at is not null and coalesce(m.told_at < m.asked_at - interval '1 hour', true) and c.course_id is not null
+            and (m.by_our_link or telegram.product_of_channel(c.channel_id) is not null) then 'tell_wait'
+        -- A ban would replace the author's own, or hit a new administrator, so a fresh check comes first.
+        when telegram.is_due_for_removal(m) and c.can_restrict and c.username is null and c.course_id is not null then
+            case when m.checked_at > now() - interval '5 seconds' then 'banChatMember' else 'getChatMember' end end
+$$;
+
+-- Claims the member's next step for 12 seconds, and stores its intent.
+create or replace function claim_member_step(m channel_members, c channels) returns setof member_step language plpgsql as $$
+declare
+    step text;
+begin
+    if m.doubted_at is null and (m.asked_at is not null or telegram.is_due_for_removal(m)) then
+        m := telegram.with_current_access(m);
+    end if;
+    step := telegram.next_member_step(m, c);
+    m.claimed_at := case when step not like 'tell%' then clock_timestamp() end;
+    if step in ('approveChatJoinRequest', 'banChatMember', 'unbanChatMember') then
+        m.doubted_at := m.claimed_at;
+    end if;
+    if step = 'banChatMember' and coalesce(m.ban_until < now() + interval '10 minutes', true) then
+        m.ban_until := date_trunc('second', now()) + interval '1 hour';
+    end if;
+    update telegram.channel_members set has_right = m.has_right, user_id = m.user_id, why = m.why, source = m.source,
+        until = m.until, loss = m.loss, lost_at = m.lost_at, is_sure = m.is_sure, is_held = m.is_held,
+        claimed_at = m.claimed_at, doubted_at = m.doubted_at, ban_until = m.ban_until,
+        is_managed = is_managed or step is not distinct from 'approveChatJoinRequest',
+        is_leaving = case step when 'banChatMember' then true when 'tell_loss' then false else is_leaving end,
+        told_at = case step when 'tell_wait' then now() else told_at end,
+        due_at = case when step is not null then coalesce(m.claimed_at + interval '12 seconds', now()) end
+    where channel_id = m.channel_id and telegram_id = m.telegram_id;
+    if step is null then
+        delete from telegram.channel_members
+        where channel_id = m.channel_id and telegram_id = m.telegram_id and loss = 'erased' and not is_managed;
+        return;
+    end if;
+    return next (step, c.channel_id, c.bot, c.chat_id, m.telegram_id, coalesce(m.claimed_at::text, ''),
+        coalesce(extract(epoch from m.ban_until)::bigint, 0), '')::telegram.member_step;
+end $$;
+
+-- Up to `most` steps of these bots. Join requests come first, then links, then removals that have begun.
+create or replace function claim_member_steps(bots text[], most integer) returns setof member_step language plpgsql set jit = off as $$
+declare
+    r record;
+    n integer;
+begin
+    bots := array(select unnest(bots) except select bot from telegram.member_pauses where until > now());
+    return query with due as (
+        select d.channel_id, c.bot, c.chat_id, d.link_due_at <= now() and c.can_invite as is_link
+        from telegram.channel_doors d join telegram.channels c using (channel_id)
+        where c.bot = any (bots) and c.course_id is not null and c.username is null
+            and ((d.link_due_at <= now() and c.can_invite) or (d.count_due_at <= now() and (c.can_invite or c.can_restrict)))
+        order by d.invite_link is not null limit most / 2 for no key update of d skip locked)
+        update telegram.channel_doors d
+        set link_due_at = case when is_link then now() + interval '12 seconds' else link_due_at end,
+            count_due_at = case when is_link then count_due_at else now() + interval '12 seconds' end
+        from due where due.channel_id = d.channel_id
+        returning case when not is_link then 'getChatMemberCount' when d.invite_link is null then 'createChatInviteLink'
+            else 'editChatInviteLink' end, d.channel_id, due.bot, due.chat_id, 0::bigint, '', 0::bigint, coalesce(d.invite_link, '');
+    get diagnostics n = row_count;
+    most := most - n;
+    for r in select m, c from telegram.channel_members m join telegram.channels c using (channel_id)
+        where m.due_at <= now() and c.bot = any (bots) and (c.can_invite or c.can_restrict)
+        order by m.asked_at is null, not m.is_leaving, m.loss is null, m.checked_at desc nulls last
+        limit most + 50 for no key update of m skip locked -- a row may turn out to need no step
+    loop
+        exit when most = 0;
+        return query select * from telegram.claim_member_step(r.m, r.c);
+        get diagnostics n = row_count;
+        most := most - n;
+    end loop;
+end $$;
+
+-- Stores what Telegram has said: `result` of a call that it carried out, else null. `refusal` is its description of a
+-- 400 or 403, and null where the outcome is unknown. A response that comes after another claim changes nothing.
+create or replace function end_member_call(channel uuid, person bigint, claim timestamptz, method text, result jsonb, refusal text)
+returns void language plpgsql as $$
+declare
+    m telegram.channel_members;
+    found_status text;
+begin
+    select * into m from telegram.channel_members where channel_id = channel and telegram_id = person and claimed_at = claim
+    for no key update;
+    if not found then
+        return;
+    end if;
+    found_status := case
+        when result is null then case when method = 'getChatMember' and refusal ~* 'user not found|member not found|PARTICIPANT_ID'
+            then 'left' end
+        when method = 'approveChatJoinRequest' then 'inside'
+        when method = 'banChatMember' then 'ejected'
+        when method = 'unbanChatMember' then 'left'
+        when result ->> 'status' in ('creator', 'administrator') then 'manager'
+        when result ->> 'status' = 'kicked' then
+            case when result ->> 'until_date' = extract(epoch from m.ban_until)::bigint::text then 'ejected' else 'banned' end
+        when result ->> 'status' = 'member' or result ->> 'is_member' = 'true' then 'inside'
+        else 'left' end;
+    if m.asked_at <= claim and (found_status in ('inside', 'manager', 'banned')
+        or refusal ~ 'HIDE_REQUESTER_MISSING|USER_ALREADY_PARTICIPANT|deactivated') then
+        m.asked_at := null;
+    end if;
+    if found_status is null then -- the status stays uncertain, so getChatMember settles the outcome
+        update telegram.channel_members set asked_at = m.asked_at, claimed_at = null, tries = tries + 1,
+            due_at = now() + least(2 ^ least(tries, 9) - 1, case when refusal is null then 5 else 300 end) * interval '1 second'
+        where channel_id = channel and telegram_id = person;
+        return;
+    end if;
+    update telegram.channel_members set status = found_status, asked_at = m.asked_at, claimed_at = null, due_at = now(),
+        tries = case when method <> 'getChatMember' or (m.asked_at is null and loss is null) then 0 else tries end,
+        doubted_at = case when doubted_at > claim then doubted_at end,
+        checked_at = case when method = 'getChatMember' then now() else checked_at end,
+        is_managed = is_managed and (found_status in ('inside', 'manager') or doubted_at > claim) is true,
+        is_leaving = is_leaving and found_status in ('ejected', 'left'),
+        name = case when result ? 'user' and loss is distinct from 'erased'
+            then concat_ws(' ', result #>> '{user,first_name}', result #>> '{user,last_name}') else name end,
+        username = case when result ? 'user' and loss is distinct from 'erased'
+            then coalesce(result #>> '{user,username}', '') else username end
+    where channel_id = channel and telegram_id = person;
+end $$;
+
+-- The same for the calls about a whole channel. A link whose response got lost stays unused: nobody knows it.
+create or replace function end_channel_call(channel uuid, method text, result jsonb, refusal text) returns void language sql as $$
+    update telegram.channel_doors set -- the planner may evaluate a cast of an argument although no row matches
+        member_count = case when jsonb_typeof(result) = 'number' then result::integer else member_count end,
+        count_due_at = now() + case when result is null and refusal is null then interval '5 seconds' else interval '1 hour' end
+    where channel_id = channel and method = 'getChatMemberCount';
+    update telegram.channel_doors set link_checked_at = now(),
+        invite_link = case when result ->> 'is_revoked' = 'true' or refusal !~* 'not.modified' then null
+            else coalesce(result ->> 'invite_link', invite_link) end,
+        link_due_at = now() + case when result ->> 'is_revoked' = 'false' or refusal ~* 'not.modified' then interval '10 minutes'
+            when refusal is not null and method = 'createChatInviteLink' then interval '1 minute'
+            when result is null and refusal is null then interval '2 seconds' else interval '0' end
+    where channel_id = channel and method <> 'getChatMemberCount';
+$$;
+
+create or replace view v_goods_standings as
+    select user_id, channel_id as item_id, false as is_had,
+        'This channel is included in your course. You can join it from your library without paying.' as note
+    from channel_holders where why = 'course'
+    union all
+    select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_had,
+        'An administrator has banned you from this channel. You cannot join until the school lifts the ban.' as note
+    from channel_members where status = 'banned';

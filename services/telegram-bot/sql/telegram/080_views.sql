@@ -1,0 +1,38 @@
+-- The bot's problems and personal data, from all topics.
+
+-- An unknown outcome is settled after 15 minutes at the latest, unless the list of transactions can't be read.
+create or replace view v_faults as
+    select 'letters' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
+           max(problem) as detail, null as reasons
+    from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
+    union all
+    select 'email_budget', null, null, min(held_at), count(*), null, null, null from mail_queue
+    where state = 'waiting' and source is not null and charged_at is null and held_at is not null having count(*) > 0
+    union all
+    select 'gifts_unknown', null, null, min(asked_at), count(*), null, null, null
+    from gift_calls where state = 'unknown' and asked_at < now() - interval '20 minutes' having count(*) > 0
+    union all
+    select kind, course_id::text, null, since, n, people::text, detail, null from channel_faults
+    union all
+    select kind, course_id::text, null, since, n, null, title, null from member_faults;
+
+create or replace view v_personal_data as
+    select user_id, jsonb_build_object('letter', subject, 'course_id', course_id, 'written_at', started_at,
+        'outcome', outcome) as data, null::bigint[] as courses
+    from v_broadcast_recipients
+    union all
+    select user_id, jsonb_build_object('gift_in_telegram', gift_id, 'wanted_at', wanted_at, 'outcome', state), null
+    from gift_calls where user_id is not null
+    union all
+    select * from member_personal_data;
+
+-- Staff hold all channels of their courses, and are not asked to join them.
+create or replace view v_home_items as
+    select h.user_id, case when h.why <> 'staff' and c.can_invite and not coalesce((
+            select bool_or(m.status in ('inside', 'manager', 'banned')) from channel_members m
+            where m.user_id = h.user_id and m.channel_id = h.channel_id), false)
+        then 'channel_invite' else 'channel' end as kind,
+        c.course_id, c.title, '/channels' as path, null::timestamptz as since, h.until,
+        null::text as time_zone, false as is_at_venue
+    from channel_holders h join channels c using (channel_id)
+    where coalesce(h.until > now(), true);

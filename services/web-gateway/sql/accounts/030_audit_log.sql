@@ -1,0 +1,26 @@
+-- Views and functions over the tables of migrations/accounts/0003_audit_log.sql.
+
+-- boomstream-grant executes the requests recorded here, and reverts those marked as undone.
+create or replace view v_requests as
+    select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, requested_at, undone_at,
+           kind = 'devices' and reason is not distinct from 'waits' as is_waiting -- the student waits at the lesson's page
+    from requests;
+
+-- web-gateway may only add and read rows of the audit log. Erasing a deleted account is the only change, so it runs
+-- with the owner's rights.
+create or replace function erase_user_from_audit_log(person uuid) returns void
+    language sql security definer set search_path = accounts, pg_temp as $$
+    update audit_log set
+      before = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else before end,
+      after = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else after end,
+      why = case when target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0') then null else why end,
+      address = case when who = 'user/' || person or who like 'sign-in/%' then null else address end
+    where ((target ~>=~ ('user/' || person) and target ~<~ ('user/' || person || '0')) or who = 'user/' || person)
+      and exists (select from users where id = person and deleted_at is not null)
+$$;
+revoke execute on function erase_user_from_audit_log(uuid) from public;
+
+-- boomstream-grant finds manual requests here even if their event was lost with its queue.
+create or replace view v_requests_by_hand as
+    select request_id, kind, course_id, lesson_id, user_id, actor, reason, for_student, requested_at
+    from requests where kind in ('grant', 'revoke') and undone_at is null;

@@ -1,0 +1,191 @@
+-- Views and functions over the tables of migrations/accounts/0007_students.sql.
+
+-- Functions here read views of other schemas, which may be migrated later.
+set local check_function_bodies = off;
+
+-- Published: accounts without a Stepik ID, and among whose students each may be looked for. The accounts that an
+-- author has made are of that author's courses, all others of any. Staff say themselves who they are on Stepik.
+create or replace view v_without_stepik as
+    select u.id as user_id, u.email, u.changed_at,
+        coalesce(u.created_by, '') not like 'user/%'
+            or exists (select 1 from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
+            as in_any_course,
+        array(select r.course_id from user_roles r
+               where 'user/' || r.user_id = u.created_by and r.role = 'author' and r.course_id is not null) as courses
+    from users u
+    where u.stepik_user_id is null and u.deleted_at is null and u.email like '%@%' and u.email not like '%.invalid'
+       and not exists (select 1 from user_roles r where r.user_id = u.id);
+
+-- What each request needs to know about the signed-in user.
+create or replace view known_people as
+    select u.id as user_id, u.email, u.first_name, u.last_name, u.locale, u.time_zone, u.deleted_at,
+        array(select distinct r.role from user_roles r where r.user_id = u.id) as roles,
+        array(select r.course_id from user_roles r where r.user_id = u.id and r.role = 'author') as courses,
+        exists (select from second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
+        case when exists (select from team_members m where m.user_id = u.id) then teams_of(u.id) else '{}' end as teams
+    from users u;
+
+-- Whether the user has ever signed in or linked an external account.
+create or replace function has_signed_in(person uuid) returns boolean language plpgsql stable
+set plan_cache_mode = force_generic_plan as $$
+begin
+    return exists (select from accounts.audit_log
+        where target = 'user/' || person and what in ('session.start', 'identity.link'));
+end $$;
+
+-- The courses in which a Stepik ID entered by `actor` applies: for an author, their own courses. Null: all.
+create or replace function author_course_scope(actor text) returns bigint[] language sql stable as $$
+    select array(select course_id from accounts.user_roles where 'user/' || user_id = actor and role = 'author' order by 1)
+    where accounts.acts_as_author(actor) $$;
+
+-- In plpgsql, so that only the rows that need it pay for it.
+create or replace function is_student_of_author(author text, person uuid) returns boolean language plpgsql stable as $$
+begin
+    return exists (select from accounts.courses_of_student(person) c where c.course_id = any (accounts.author_course_scope(author)));
+end $$;
+
+-- Whether `created_by` still gives permissions. An author can write anybody's address, so after the owner's first
+-- proof it does only while the owner has one of that author's courses.
+create or replace function creator_has_access(u users) returns boolean language sql stable as $$
+    select case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null then true
+        else not accounts.acts_as_author(u.created_by) or accounts.is_student_of_author(u.created_by, u.id) end $$;
+
+-- The contacts of a member of the staff. storage/student_scope.hpp explains the arguments. An author can give a course
+-- to any address, so a grant that depends on an entitlement does not count: watching the video accepts the gift.
+create or replace function students_in_scope(everybody boolean, courses bigint[], creator text) returns setof users
+language sql stable as $$
+    select * from accounts.users u where u.deleted_at is null and (everybody
+        or exists (select from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
+            and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
+        or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses) and g.entitled_by is null)
+        or exists (select from accounts.watched w where w.user_id = u.id and w.course_id = any (courses))
+        or (u.created_by = creator and accounts.creator_has_access(u))) $$;
+
+-- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
+create or replace function contacts_among(people uuid[], everybody boolean, courses bigint[], creator text)
+returns table (user_id uuid, name text, email text) language plpgsql stable security definer set search_path = ''
+set plan_cache_mode = force_generic_plan as $$
+begin
+    return query select u.id, trim(u.first_name || ' ' || u.last_name), u.email
+    from accounts.students_in_scope(everybody, courses, creator) u where u.id = any (people);
+end $$;
+
+-- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave
+-- doesn't count: with an invitation an author could else keep the student's own author from helping. Merging turns the
+-- other account's lessons into grants manually, which say nothing of whose student somebody is.
+create or replace function courses_of_student(person uuid) returns table (course_id bigint) language sql stable as $$
+    select e.course_id from accounts.v_user_enrolments e where e.user_id = person
+    union select g.course_id from access.v_grants g
+    where g.user_id = person and g.entitled_by is null and g.cause not in ('manual', 'always')
+    union select g.course_id from accounts.users j join access.v_grants g on g.user_id = j.id
+    where j.joined_to = person and g.entitled_by is null and g.cause not in ('manual', 'always')
+    union select unnest(d.courses) from accounts.v_personal_data d where d.user_id = person $$;
+
+-- Each student of a course with the last lesson that they have passed, by its position in the course (0: none), and
+-- whether they have been inactive for two weeks.
+create or replace function furthest_lessons(course bigint)
+returns table (stepik_user_id bigint, date_joined timestamptz, last_viewed timestamptz, lesson_id bigint, is_gone boolean)
+language sql stable as $$
+    with last_first as materialized (
+            select array_agg(lesson_id order by module_position desc, lesson_position desc, lesson_id desc) as lessons
+            from learning.v_structure where course_id = course and not vanished and gradable_steps > 0),
+        passes as (select stepik_user_id, array_agg(lesson_id) as lessons from learning.v_lesson_state
+            where course_id = course and passed group by stepik_user_id),
+        -- Most students pass lessons in order, so there are few different sets of passes. Each is searched once.
+        far as materialized (select array_agg(stepik_user_id) as students, (
+                select id from unnest((select lessons from last_first)) with ordinality l (id, nth)
+                where id = any (p.lessons) order by nth limit 1) as lesson_id
+            from passes p group by p.lessons)
+    select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(f.lesson_id, 0),
+        coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days'
+    from learning.v_enrolments e
+    left join (select unnest(students) as stepik_user_id, lesson_id from far) f using (stepik_user_id)
+    where e.course_id = course and e.left_at is null and not e.is_teacher $$;
+
+-- The lessons still unlocked for students who have left their course. Lessons that were just locked are excluded, even
+-- before boomstream-grant processes the request. Purchases are kept.
+create or replace function former_student_lessons() returns table (user_id uuid, course_id bigint, left_at timestamptz, lesson_id bigint)
+language sql stable as $$
+    select u.id, e.course_id, e.left_at, g.lesson_id from learning.v_enrolments e
+    join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
+    join access.v_grants g on g.user_id = u.id and g.course_id = e.course_id and g.state <> 'revoked'
+    where e.left_at is not null and g.revoked_by is null
+        and not exists (select from access.v_entitlements b where b.user_id = u.id and b.course_id = g.course_id
+            and coalesce(b.lesson_id, g.lesson_id) = g.lesson_id and coalesce(b.until > now(), true))
+        and not exists (select from accounts.requests r where r.user_id = u.id and r.course_id = g.course_id
+            and r.lesson_id = g.lesson_id and r.batch_id is not null and r.kind = 'revoke' and r.undone_at is null
+            and r.requested_at > now() - interval '1 minute') $$;
+
+-- Passes that no first sweep found. The index feed_passes has the same condition.
+create or replace view fresh_passes as
+    select event_id, stepik_user_id, course_id, lesson_id, recorded_at from feed
+    where type = 'lesson_passed' and event->'data'->>'backfill' = 'false';
+
+-- An import with the numbers of its rows, and of the accounts that the importer has made for them.
+create or replace view import_summaries as
+    select counted.*, i.* from imports i cross join lateral (
+        select count(*) as total, count(*) filter (where r.outcome = 'new') as waiting,
+            count(*) filter (where r.outcome = 'created') as created,
+            count(*) filter (where r.outcome = 'known') as known,
+            count(*) filter (where r.outcome = 'fills') as fills,
+            count(*) filter (where r.outcome = 'filled') as filled,
+            count(*) filter (where r.outcome = 'refused') as refused,
+            count(u.id) as people, count(u.stepik_user_id) as linked
+        from import_rows r left join users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
+            and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
+            -- The case keeps the planner from asking this of all accounts.
+            and case when r.line is not null then creator_has_access(u) end
+        where r.import_id = i.import_id) counted;
+
+-- Whether a session or link that `lender` issued still opens the account. An author's does until the account has a
+-- role or a course of somebody else's. In plpgsql, so that the statement which begins every request plans none of
+-- this.
+create or replace function may_issue_sign_in(lender text, person uuid) returns boolean language plpgsql stable as $$
+begin
+    return not accounts.is_only_author(lender)
+        or (not exists (select from accounts.user_roles where user_id = person)
+            and array(select c.course_id from accounts.courses_of_student(person) c where c.course_id is not null)
+                <@ accounts.sign_in_link_courses(lender));
+end $$;
+
+-- Sessions in which only `courses` may be bought, because their author has access to the account: the author's code or
+-- link began the session, or the author made the account and nobody has chosen a sign-in method since.
+create or replace view v_lent_sessions as
+    select s.session_id, array(select r.course_id from user_roles r
+            where 'user/' || r.user_id = coalesce(s.lent_by, u.created_by) and r.role = 'author'
+        union select m.course_id from v_team_members m
+            where 'user/' || m.user_id = s.lent_by and 'sign_in_links' = any (m.rights)) as courses
+    from sessions s join users u on u.id = s.user_id
+    where s.lent_by is not null or (s.signed_in_by in ('code', 'staff_link') and u.created_by like 'user/%'
+        and coalesce(u.email_proved_at, u.email_closed_at, u.stepik_proved_at, u.telegram_proved_at) is null
+        and u.google_sub is null and not exists (select from password_hashes p where p.user_id = u.id)
+        and not exists (select from user_roles r
+            where r.user_id = u.id or ('user/' || r.user_id = u.created_by and r.role not in ('author', 'member'))));
+
+-- The courses in which `actor` may restore students' access, as their author or by team permission.
+create or replace function sign_in_link_courses(actor text) returns bigint[] language sql stable as $$
+    select array(select course_id from accounts.user_roles where 'user/' || user_id = actor and role = 'author'
+        union select course_id from accounts.v_team_members
+        where 'user/' || user_id = actor and 'sign_in_links' = any (rights)) $$;
+
+create or replace view v_people_in_need as select need, course_id, stepik_user_id from people_in_need;
+
+create or replace view v_student_ends as select user_id, course_id, access_until from student_ends;
+
+create or replace view v_invitation_letters as select invited_id, sent_at from invitation_letters;
+
+-- Whether only a Stepik ID entered by an author ties the account's owner to that author's courses. The owner confirms
+-- the ID by verifying it, by buying there, or by watching there after the first proof: before the proof the author
+-- could have watched. In plpgsql, so that only the rows that need it pay for it. An author must not gain a student by
+-- entering a stranger's address beside a Stepik ID that the author controls.
+create or replace function is_unconfirmed_match(u users) returns boolean language plpgsql stable as $$
+begin
+    if u.stepik_user_id is null or u.stepik_courses is null or u.stepik_proved_at is not null
+        or (u.google_sub is null and coalesce(u.email_proved_at, u.telegram_proved_at) is null) then
+        return false;
+    end if;
+    return not exists (select from accounts.watched w where w.user_id = u.id and w.course_id = any (u.stepik_courses)
+            and w.last_at > coalesce(least(u.email_proved_at, u.email_closed_at, u.telegram_proved_at), '-infinity'))
+        and not exists (select from accounts.v_personal_data d where d.user_id = u.id and d.courses && u.stepik_courses);
+end $$;

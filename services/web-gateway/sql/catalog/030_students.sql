@@ -1,0 +1,77 @@
+-- Who is a student of a course, and how far a student has come. All daemons read these definitions.
+-- They belong to `accounts`, but need the tables of `catalog`, which is migrated later.
+
+-- The Stepik enrolments of each account, including past ones. A Stepik ID that an author entered counts in that
+-- author's courses only. In a course for buyers, an enrolment gives access only if it is older than that rule.
+create or replace view accounts.v_user_enrolments as
+    select e.course_id, u.id as user_id, e.stepik_user_id, e.is_teacher, e.left_at, e.last_viewed, t.since, t.until,
+        coalesce(t.until > now(), true) and (e.is_teacher or coalesce(t.since < r.since, r.since is null)) as has_access
+    from learning.v_enrolments e
+    join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
+        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+    left join courses c on c.course_id = e.course_id
+    left join accounts.student_ends own on own.user_id = u.id and own.course_id = e.course_id
+    left join (select course_id, min(since) as since from access.v_reserved_courses group by course_id) r
+        on r.course_id = e.course_id
+    cross join lateral (select coalesce(e.date_joined, e.first_seen_at) as since,
+        least(c.access_until, own.access_until) as until) t;
+
+-- A student is enrolled on Stepik, or has an entitlement to the whole course. There is a row for each reason.
+--   until: when access ends by itself. As for lessons, a student's own expiry does not shorten an entitlement.
+--   has_access: the student may use what comes with the course, such as its live lessons and its channel.
+--   has_accepted: the person has paid, or has asked for access or watched a video since proving the account. An author
+--     can give a course to any address, so an entitlement alone lifts no limit on messages. False for enrolments.
+-- PostgreSQL pushes no join condition into this union: filter it by constants, or in a subquery that runs for each row.
+create or replace view accounts.v_course_students as
+    select course_id, user_id, stepik_user_id, true as is_enrolled, is_teacher, since, until, last_viewed, has_access,
+        false as has_accepted
+    from accounts.v_user_enrolments where left_at is null
+    union all
+    select t.course_id, t.user_id, null, false, false, t.since, least(t.until, c.access_until), null,
+        coalesce(c.access_until > now(), true),
+        exists (select from accounts.v_buyers b where b.user_id = t.user_id and b.course_id = t.course_id offset 0)
+            or exists (select from accounts.v_acceptances a where a.user_id = t.user_id and a.course_id = t.course_id
+                and a.accepted_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at) offset 0)
+            or exists (select from accounts.watched w where w.user_id = t.user_id and w.course_id = t.course_id
+                and w.last_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at))
+    from access.v_entitlements t join accounts.users u on u.id = t.user_id and u.deleted_at is null
+    left join courses c on c.course_id = t.course_id
+    where t.lesson_id is null and t.since <= now() and (t.until is null or t.until > now())
+        and t.source is distinct from 'canary';
+
+-- In plpgsql, so that the home page of a person without blocks starts none of these scans.
+create or replace function accounts.unwanted_courses(person uuid, sender text) returns setof bigint
+language plpgsql stable security definer rows 1 set search_path = '' as $$
+begin
+    return query
+    select course_id from catalog.courses where sender = 'course/' || course_id
+    union select course_id from accounts.user_roles where role = 'author' and sender = 'user/' || user_id
+    except select course_id from accounts.v_user_enrolments where user_id = person
+    except select course_id from accounts.v_buyers where user_id = person
+    except select course_id from accounts.v_acceptances where user_id = person;
+end $$;
+
+-- The courses of blocked senders, unless the person has chosen them. Their gifts stay out of "Now and next".
+create or replace view accounts.v_unwanted_courses as
+    select r.user_id, c.course_id from accounts.refused_senders r, accounts.unwanted_courses(r.user_id, r.sender) c (course_id);
+
+-- The lessons of which a person has watched every video to the end.
+create or replace view accounts.v_watched_lessons as
+    select w.user_id, w.course_id, w.lesson_id, max(w.ended_at) as watched_at
+    from accounts.watching w join lesson_media using (course_id, lesson_id, part) where w.ended_at is not null
+    group by w.user_id, w.course_id, w.lesson_id
+    having count(*) = (select count(*) from lesson_media m where m.course_id = w.course_id and m.lesson_id = w.lesson_id);
+
+-- The count of courses/progress.hpp, for lists. `enrolled_as` is the Stepik ID of the person's enrolment, or null.
+create or replace function accounts.course_progress(course bigint, person uuid, enrolled_as bigint)
+returns table (passed integer, lessons integer, next_lesson text) language sql stable as $$
+    select (count(*) filter (where is_done))::int, count(*)::int,
+        coalesce((array_agg(lesson_title order by module_position, lesson_position) filter (where not is_done))[1], '')
+    from (select s.*, s.lesson_id = any (case when enrolled_as is null
+            then array(select lesson_id from accounts.v_watched_lessons where user_id = person and course_id = course)
+            else array(select l.lesson_id from learning.v_lesson_state l
+                where l.course_id = course and l.stepik_user_id = enrolled_as and l.passed) end) as is_done
+        from learning.v_structure s
+        where s.course_id = course and not s.vanished and case when enrolled_as is null
+            then s.lesson_id = any (array(select lesson_id from catalog.lesson_media where course_id = course))
+            else s.gradable_steps > 0 end offset 0) counted $$;
