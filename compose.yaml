@@ -65,7 +65,7 @@ services:
       TELEGRAM_LOGIN_CLIENT_SECRET: "${TELEGRAM_LOGIN_CLIENT_SECRET-}"
       GOOGLE_CLIENT_ID: "${GOOGLE_CLIENT_ID-}"
       GOOGLE_CLIENT_SECRET: "${GOOGLE_CLIENT_SECRET-}"
-      SIGN_IN_WAYS_OFF: "${SIGN_IN_WAYS_OFF-}"
+      DISABLED_SIGN_IN_METHODS: "${DISABLED_SIGN_IN_METHODS-}"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       SMTP_URL: "${SMTP_URL-}"
       MAIL_FROM: "${MAIL_FROM-}"
@@ -79,7 +79,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_telegram_bot:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_telegram_bot:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8094"
+      INTERNAL_PORT: "8094"
       TELEGRAM_API_URL: "${TELEGRAM_API_URL-http://sandbox.localhost:8090}"
       TELEGRAM_BOT_TOKEN: "${TELEGRAM_BOT_TOKEN-8090000001:sandbox-bot-token-known-to-everyone}"
       GATEWAY_URL: "http://web-gateway:8080"

@@ -69,7 +69,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_billing:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_billing:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8097"
+      INTERNAL_PORT: "8097"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       YOOKASSA_URL: "${YOOKASSA_URL-http://sandbox.localhost:8090/yookassa/v3}"
@@ -85,7 +85,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_box_office:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_box_office:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8101"
+      INTERNAL_PORT: "8101"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_BOX_OFFICE:-development-gateway-token-box-office}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
 
@@ -98,7 +98,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_fulfilment:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_fulfilment:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8098"
+      INTERNAL_PORT: "8098"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
 
@@ -111,7 +111,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_guest_list:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_guest_list:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8096"
+      INTERNAL_PORT: "8096"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       MAIL_FROM: "${MAIL_FROM-}"
@@ -125,7 +125,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_monitor:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_monitor:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8099"
+      INTERNAL_PORT: "8099"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor}"
       GATEWAY_URL: "http://web-gateway:8080"
       CANARY_STUDENT: "${CANARY_STUDENT-canary@example.org}"
@@ -139,13 +139,13 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_publisher:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_publisher:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8106"
+      INTERNAL_PORT: "8106"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_PUBLISHER:-development-gateway-token-publisher}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       MODEL_URL: "${MODEL_URL-http://sandbox.localhost:8090/model/v1}"
       MODEL_KEY: "${MODEL_KEY-sandbox-model-key-known-to-everyone}"
       MODEL_NAME: "${MODEL_NAME-sandbox}"
-      MODEL_PICTURE_NAME: "${MODEL_PICTURE_NAME-sandbox}"
+      MODEL_IMAGE_NAME: "${MODEL_IMAGE_NAME-sandbox}"
 
   # Exams, certificates, gifts and leaderboards.
   rewards:
@@ -156,7 +156,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_rewards:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_rewards:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8100"
+      INTERNAL_PORT: "8100"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
 
@@ -169,8 +169,8 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_stage:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_stage:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8102"
-      GATE_PORT: "8103"
+      INTERNAL_PORT: "8102"
+      MEDIA_CALLBACK_PORT: "8103"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_STAGE:-development-gateway-token-stage}"
       MEDIA_TOKEN: "${MEDIA_TOKEN:-development-media-token}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
@@ -187,7 +187,7 @@ services:
       <<: *shared
       DATABASE_URL: "postgresql://coursegate_webhook_sender:${DATABASE_PASSWORD:-development}@postgres/coursegate"
       AMQP_URL: "amqp://coursegate_webhook_sender:${AMQP_PASSWORD:-development}@rabbitmq"
-      INNER_PORT: "8095"
+      INTERNAL_PORT: "8095"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
       WEBHOOK_PRIVATE_ADDRESSES: "${WEBHOOK_PRIVATE_ADDRESSES-false}"
 

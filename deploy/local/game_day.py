@@ -72,7 +72,7 @@ def publish_malformed_message(at):
 COMMON_SCENARIOS = {
     "hangs": FaultScenario(
         "boomstream-grant hangs",
-        "DaemonAway",
+        "DaemonDown",
         "boomstream-grant",
         20,
         lambda at: at.signal("boomstream-grant", signal.SIGSTOP),
@@ -80,7 +80,7 @@ COMMON_SCENARIOS = {
     ),
     "database": FaultScenario(
         "PostgreSQL is stopped",
-        "DatabaseAway",
+        "DatabaseDown",
         "",
         20,
         lambda at: at.servers("stop-database"),
@@ -88,7 +88,7 @@ COMMON_SCENARIOS = {
     ),
     "memory": FaultScenario(
         "RabbitMQ is out of memory",
-        "BrokerBlocks",
+        "BrokerBlocked",
         "",
         20,
         lambda at: at.eval_on_broker("vm_memory_monitor:set_vm_memory_high_watermark(0.00001)."),
@@ -104,7 +104,7 @@ COMMON_SCENARIOS = {
     ),
     "queue": FaultScenario(
         "a queue is deleted while keep-queues hangs",
-        "UnheardEvents",
+        "UnroutedEvents",
         "boomstream-grant.passes",
         20,
         delete_queue,

@@ -12,7 +12,7 @@ placeholders that depend on the deployment:
     {site:sandbox}    where browsers reach it
     {secret:NAME}     generated on first use
     {daemon_tokens}   a token for each daemon that has a GATEWAY_TOKEN, as web-gateway reads them
-    {daemon_urls}     where web-gateway reaches each daemon that has an INNER_PORT (internal only)
+    {daemon_urls}     where web-gateway reaches each daemon that has an INTERNAL_PORT (internal only)
 """
 import json
 import pathlib
@@ -109,7 +109,7 @@ def expand_placeholders(text, place, among=None):
                 for daemon, token in setting_by_program("GATEWAY_TOKEN", among).items()
             )
         if match[1] == "daemon_urls":
-            return ",".join(f"{daemon}={place('inner', daemon)}" for daemon in setting_by_program("INNER_PORT", among))
+            return ",".join(f"{daemon}={place('inner', daemon)}" for daemon in setting_by_program("INTERNAL_PORT", among))
         return place(match[1], match[2])
 
     return re.sub(r"\{([a-z_]+)(?::([A-Za-z0-9_-]+))?\}", one, text)

@@ -34,14 +34,14 @@ receivers:
 
 # Suppress alerts that are consequences of another alert.
 inhibit_rules:
-  - source_matchers: ['alertname=~"DatabaseAway|BrokerBlocks"']
-    target_matchers: ['alertname=~"DaemonNotReady|OutboxOld|GrantsWait|SweepsLate|BotBehind|SiteFails"']
+  - source_matchers: ['alertname=~"DatabaseDown|BrokerBlocked"']
+    target_matchers: ['alertname=~"DaemonNotReady|OutboxDelayed|GrantsDelayed|SweepsLate|BotLagging|SiteErrorRateHigh"']
   - source_matchers: ['alertname="ProviderCircuitOpen"', 'host="boomstream.com"']
-    target_matchers: ['alertname="GrantsWait"']
+    target_matchers: ['alertname="GrantsDelayed"']
   - source_matchers: ['alertname="ProviderCircuitOpen"', 'host="stepik.org"']
     target_matchers: ['alertname="SweepsLate"']
   - source_matchers: ['alertname="ProviderCircuitOpen"', 'host="api.telegram.org"']
-    target_matchers: ['alertname="BotBehind"']
-  - source_matchers: ['alertname="DaemonAway"']
-    target_matchers: ['alertname=~"DaemonNotReady|DaemonRestarts|OutboxOld"']
+    target_matchers: ['alertname="BotLagging"']
+  - source_matchers: ['alertname="DaemonDown"']
+    target_matchers: ['alertname=~"DaemonNotReady|DaemonRestarts|OutboxDelayed"']
     equal: [daemon]

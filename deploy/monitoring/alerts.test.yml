@@ -16,11 +16,11 @@ tests:
       - {series: 'coursegate_telegram_oldest_message_seconds{lane="broadcast"}', values: '9000x90'}
       - {series: 'coursegate_queue_ready{queue="coursegate.billing.sales"}', values: '10000x90'}
       - {series: 'coursegate_queue_ready{queue="coursegate.billing.sales.dead"}', values: '0x90'}
-      - {series: 'coursegate_queue_ready{queue="coursegate.unheard"}', values: '0 5 5 0x90'}
-      - {series: 'coursegate_letters_total{outcome="later"}', values: '0+1x90'}
+      - {series: 'coursegate_queue_ready{queue="coursegate.unrouted"}', values: '0 5 5 0x90'}
+      - {series: 'coursegate_emails_total{outcome="later"}', values: '0+1x90'}
       - {series: 'coursegate_http_requests_seconds_count{server="api",status="200"}', values: '0 1x90'}
       - {series: 'coursegate_http_requests_seconds_count{server="api",status="500"}', values: '0x9 1 2 3x90'}
-      - {series: 'coursegate_letters_total{outcome="accepted"}', values: '0+1x90'}
+      - {series: 'coursegate_emails_total{outcome="accepted"}', values: '0+1x90'}
       - {series: 'coursegate_boomstream_writes_paused', values: '1x90'}
       - {series: 'node_filesystem_avail_bytes{mountpoint="/",fstype="ext4"}', values: '24x90'}
       - {series: 'node_filesystem_size_bytes{mountpoint="/",fstype="ext4"}', values: '100x90'}
@@ -40,7 +40,7 @@ tests:
       - {series: 'coursegate_module_enabled{daemon="web-gateway",module="rewards"}', values: '0x10 1x10'}
     promql_expr_test:
       - {eval_time: 9m, expr: *ringing}
-      - {eval_time: 13m, expr: 'count by (alertname, daemon) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="DaemonAway",daemon="rewards"}', value: 1}]}
+      - {eval_time: 13m, expr: 'count by (alertname, daemon) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="DaemonDown",daemon="rewards"}', value: 1}]}
 
   - name: a daemon was not restarted after a module was enabled
     interval: 1m
@@ -57,7 +57,7 @@ tests:
     input_series: [{series: 'coursegate_grants_oldest_seconds', values: '0 60 121x9'}]
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="GrantsWait"}', value: 1}]}
+      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="GrantsDelayed"}', value: 1}]}
 
   - name: the canary finds Boomstream down
     interval: 1m
@@ -128,14 +128,14 @@ tests:
       - {series: 'coursegate_telegram_poll_age_seconds{bot="main"}', values: '0x29 121x5 0x20'}
     promql_expr_test:
       - {eval_time: 5m, expr: *ringing}
-      - {eval_time: 12m, expr: *ringing, exp_samples: [{labels: '{alertname="BotBehind"}', value: 1}]}
-      - {eval_time: 22m, expr: *ringing, exp_samples: [{labels: '{alertname="BotBehind"}', value: 1}]}
-      - {eval_time: 32m, expr: *ringing, exp_samples: [{labels: '{alertname="BotBehind"}', value: 1}]}
+      - {eval_time: 12m, expr: *ringing, exp_samples: [{labels: '{alertname="BotLagging"}', value: 1}]}
+      - {eval_time: 22m, expr: *ringing, exp_samples: [{labels: '{alertname="BotLagging"}', value: 1}]}
+      - {eval_time: 32m, expr: *ringing, exp_samples: [{labels: '{alertname="BotLagging"}', value: 1}]}
 
   - name: emails wait for their budget
     interval: 1m
     input_series:
-      - {series: 'coursegate_letters_held_total', values: '0x20 40x60'}
+      - {series: 'coursegate_emails_deferred_total', values: '0x20 40x60'}
     promql_expr_test:
       - {eval_time: 20m, expr: *ringing}
       - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="EmailBudgetUsed"}', value: 1}]}
@@ -144,11 +144,11 @@ tests:
   - name: no email is sent
     interval: 1m
     input_series:
-      - {series: 'coursegate_letters_total{outcome="accepted"}', values: '7x40'}
-      - {series: 'coursegate_letters_total{outcome="later"}', values: '0x20 1+1x20'}
+      - {series: 'coursegate_emails_total{outcome="accepted"}', values: '7x40'}
+      - {series: 'coursegate_emails_total{outcome="later"}', values: '0x20 1+1x20'}
     promql_expr_test:
       - {eval_time: 20m, expr: *ringing}
-      - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="LettersFail"}', value: 1}]}
+      - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="EmailsFailing"}', value: 1}]}
 
   - name: the site can't be reached, and its certificate is old
     interval: 1m
@@ -157,10 +157,10 @@ tests:
       - {series: 'probe_ssl_earliest_cert_expiry{job="site",instance="https://a"}', values: '864000x99'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="SiteAway"}', value: 1}]}
+      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="SiteDown"}', value: 1}]}
       - eval_time: 61m
         expr: *ringing
-        exp_samples: [{labels: '{alertname="SiteAway"}', value: 1}, {labels: '{alertname="CertificateEnds"}', value: 1}]
+        exp_samples: [{labels: '{alertname="SiteDown"}', value: 1}, {labels: '{alertname="TlsCertificateExpiring"}', value: 1}]
 
   - name: one page in ten fails
     interval: 1m
@@ -169,20 +169,20 @@ tests:
       - {series: 'coursegate_http_requests_seconds_count{server="api",status="500"}', values: '0x9 10+10x20'}
     promql_expr_test:
       - {eval_time: 9m, expr: *ringing}
-      - {eval_time: 20m, expr: *ringing, exp_samples: [{labels: '{alertname="SiteFails"}', value: 1}]}
+      - {eval_time: 20m, expr: *ringing, exp_samples: [{labels: '{alertname="SiteErrorRateHigh"}', value: 1}]}
 
   - name: money
     interval: 1m
     input_series:
-      - {series: 'coursegate_ledger_faults', values: '0 0 1x20'}
-      - {series: 'coursegate_unsettled_seconds{what="refunds"}', values: '7200x20'}
-      - {series: 'coursegate_unsettled_seconds{what="payments"}', values: '0+60x20'}
+      - {series: 'coursegate_ledger_errors', values: '0 0 1x20'}
+      - {series: 'coursegate_oldest_pending_payment_seconds{what="refunds"}', values: '7200x20'}
+      - {series: 'coursegate_oldest_pending_payment_seconds{what="payments"}', values: '0+60x20'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="LedgerNotZero"}', value: 1}]}
+      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="LedgerUnbalanced"}', value: 1}]}
       - eval_time: 12m
         expr: *ringing
-        exp_samples: [{labels: '{alertname="LedgerNotZero"}', value: 1}, {labels: '{alertname="PaymentsUnsettled"}', value: 1}]
+        exp_samples: [{labels: '{alertname="LedgerUnbalanced"}', value: 1}, {labels: '{alertname="PaymentsUnsettled"}', value: 1}]
 
   - name: a gift is unknown for a quarter of an hour, and then another for longer
     interval: 1m
@@ -191,7 +191,7 @@ tests:
     promql_expr_test:
       - {eval_time: 15m, expr: *ringing}
       - {eval_time: 35m, expr: *ringing}
-      - {eval_time: 42m, expr: *ringing, exp_samples: [{labels: '{alertname="GiftsUnknown"}', value: 1}]}
+      - {eval_time: 42m, expr: *ringing, exp_samples: [{labels: '{alertname="GiftOutcomesUnknown"}', value: 1}]}
 
   - name: a container that dies has no address any more, a program that dies keeps it
     interval: 1m
@@ -200,7 +200,7 @@ tests:
       - {series: 'up{job="coursegate",daemon="monitor"}', values: '1x5 0x90'}
     promql_expr_test:
       - {eval_time: 6m, expr: *ringing}
-      - {eval_time: 8m, expr: *ringing, exp_samples: [{labels: '{alertname="DaemonAway"}', value: 2}]}
+      - {eval_time: 8m, expr: *ringing, exp_samples: [{labels: '{alertname="DaemonDown"}', value: 2}]}
 
   - name: a daemon can't work, and one dies again and again
     interval: 1m
@@ -218,20 +218,20 @@ tests:
     input_series:
       - {series: 'coursegate_outbox_oldest_seconds{daemon="billing"}', values: '0+30x20'}
       - {series: 'coursegate_queue_ready{queue="coursegate.billing.sales.dead"}', values: '0x9 1x20'}
-      - {series: 'coursegate_queue_ready{queue="coursegate.unheard",daemon="billing"}', values: '0x9 1x20'}
-      - {series: 'coursegate_queue_ready{queue="coursegate.unheard",daemon="monitor"}', values: '0x9 1x20'}
+      - {series: 'coursegate_queue_ready{queue="coursegate.unrouted",daemon="billing"}', values: '0x9 1x20'}
+      - {series: 'coursegate_queue_ready{queue="coursegate.unrouted",daemon="monitor"}', values: '0x9 1x20'}
     promql_expr_test:
       - {eval_time: 3m, expr: *ringing}
-      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OutboxOld"}', value: 1}]}
+      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OutboxDelayed"}', value: 1}]}
       - eval_time: 12m
         expr: *ringing
-        exp_samples: [{labels: '{alertname="OutboxOld"}', value: 1}, {labels: '{alertname="DeadLetters"}', value: 1}]
+        exp_samples: [{labels: '{alertname="OutboxDelayed"}', value: 1}, {labels: '{alertname="DeadLetters"}', value: 1}]
       - eval_time: 16m
         expr: *ringing
         exp_samples:
-          - {labels: '{alertname="OutboxOld"}', value: 1}
+          - {labels: '{alertname="OutboxDelayed"}', value: 1}
           - {labels: '{alertname="DeadLetters"}', value: 1}
-          - {labels: '{alertname="UnheardEvents"}', value: 1}
+          - {labels: '{alertname="UnroutedEvents"}', value: 1}
 
   - name: nobody issues certificates
     interval: 1m
@@ -239,12 +239,12 @@ tests:
       - {series: 'coursegate_certificates_due_seconds', values: '0+60x10'}
     promql_expr_test:
       - {eval_time: 7m, expr: *ringing}
-      - {eval_time: 9m, expr: *ringing, exp_samples: [{labels: '{alertname="CertificatesWait"}', value: 1}]}
+      - {eval_time: 9m, expr: *ringing, exp_samples: [{labels: '{alertname="CertificatesDelayed"}', value: 1}]}
 
   - name: buyers wait for their tickets
     interval: 1m
     input_series:
-      - {series: 'coursegate_faults{kind="tickets_missing"}', values: '0 0 1 1 1'}
+      - {series: 'coursegate_problems{kind="tickets_missing"}', values: '0 0 1 1 1'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
       - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="TicketsMissing"}', value: 1}]}
@@ -252,21 +252,21 @@ tests:
   - name: the disk stops a recording, and later another recording can't be joined
     interval: 1m
     input_series:
-      - {series: 'coursegate_faults{kind="recording_stopped"}', values: '0 0 1 1 1 0 0 0'}
-      - {series: 'coursegate_faults{kind="recording_failed"}', values: '0 0 0 0 0 1 1 1'}
+      - {series: 'coursegate_problems{kind="recording_stopped"}', values: '0 0 1 1 1 0 0 0'}
+      - {series: 'coursegate_problems{kind="recording_failed"}', values: '0 0 0 0 0 1 1 1'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingDisk"}', value: 1}]}
+      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingDiskLow"}', value: 1}]}
       - {eval_time: 7m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingFailed"}', value: 1}]}
 
   - name: the origin does not respond before a stream, and later a post is overdue
     interval: 1m
     input_series:
-      - {series: 'coursegate_faults{kind="origin_away"}', values: '0 0 1 1 1 0x10'}
-      - {series: 'coursegate_faults{kind="posts_overdue"}', values: '0x4 1x10'}
+      - {series: 'coursegate_problems{kind="origin_away"}', values: '0 0 1 1 1 0x10'}
+      - {series: 'coursegate_problems{kind="posts_overdue"}', values: '0x4 1x10'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginAway"}', value: 1}]}
+      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginDown"}', value: 1}]}
       - {eval_time: 8m, expr: *ringing}
       - {eval_time: 11m, expr: *ringing, exp_samples: [{labels: '{alertname="PostsOverdue"}', value: 1}]}
 
@@ -288,7 +288,7 @@ tests:
       - {series: 'coursegate_backup_failed{what="archive"}', values: '0x5 1x20 0x10'}
     promql_expr_test:
       - {eval_time: 9m, expr: *ringing}
-      - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="ArchiveFails"}', value: 1}]}
+      - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="WalArchiveFailing"}', value: 1}]}
       - {eval_time: 30m, expr: *ringing}
 
   - name: no backups, then unverified backups, then verified ones
@@ -299,9 +299,9 @@ tests:
       - {series: 'coursegate_backup_age_seconds{what="proof"}', values: '_x3500 60x100'}
     promql_expr_test:
       - {eval_time: 25h, expr: *ringing}
-      - {eval_time: 27h, expr: &never 'count by (alertname, what) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="BackupNever",what="backup"}', value: 1}]}
+      - {eval_time: 27h, expr: &never 'count by (alertname, what) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="BackupMissing",what="backup"}', value: 1}]}
       - {eval_time: 31h, expr: *never}
-      - {eval_time: 57h, expr: *never, exp_samples: [{labels: '{alertname="BackupNever",what="proof"}', value: 1}]}
+      - {eval_time: 57h, expr: *never, exp_samples: [{labels: '{alertname="BackupMissing",what="proof"}', value: 1}]}
       - {eval_time: 59h, expr: *never}
 
   - name: Prometheus has no daemon targets
@@ -311,7 +311,7 @@ tests:
       - {series: 'up{job="coursegate",daemon="billing"}', values: '_x40 1x20'}
     promql_expr_test:
       - {eval_time: 29m, expr: *ringing}
-      - {eval_time: 31m, expr: *ringing, exp_samples: [{labels: '{alertname="DaemonsNever"}', value: 1}]}
+      - {eval_time: 31m, expr: *ringing, exp_samples: [{labels: '{alertname="DaemonsAbsent"}', value: 1}]}
       - {eval_time: 41m, expr: *ringing}
 
   - name: Boomstream writes stay paused
@@ -331,14 +331,14 @@ tests:
       - {series: 'coursegate_amqp_blocked{role="publisher"}', values: '0x5 1x20'}
     promql_expr_test:
       - {eval_time: 1m, expr: *ringing}
-      - {eval_time: 2m, expr: *ringing, exp_samples: [{labels: '{alertname="DatabaseAway"}', value: 1}]}
+      - {eval_time: 2m, expr: *ringing, exp_samples: [{labels: '{alertname="DatabaseDown"}', value: 1}]}
       - eval_time: 16m
         expr: *ringing
         exp_samples:
-          - {labels: '{alertname="DatabaseAway"}', value: 1}
-          - {labels: '{alertname="DatabaseFull"}', value: 1}
+          - {labels: '{alertname="DatabaseDown"}', value: 1}
+          - {labels: '{alertname="DatabaseConnectionsHigh"}', value: 1}
           - {labels: '{alertname="DatabaseLocked"}', value: 1}
-          - {labels: '{alertname="BrokerBlocks"}', value: 1}
+          - {labels: '{alertname="BrokerBlocked"}', value: 1}
 
   - name: what buyers store
     interval: 1m
@@ -348,10 +348,10 @@ tests:
       - {series: 'coursegate_stored_bytes{kind="texts",instance="a"}', values: '10x60'}
       - {series: 'coursegate_stored_limit_bytes{instance="a"}', values: '100x60'}
     promql_expr_test:
-      - {eval_time: 29m, expr: 'count by (alertname) (ALERTS{alertname="StorageFills",alertstate="firing"})'}
+      - {eval_time: 29m, expr: 'count by (alertname) (ALERTS{alertname="StorageFillingUp",alertstate="firing"})'}
       - eval_time: 45m
-        expr: 'count by (alertname) (ALERTS{alertname="StorageFills",alertstate="firing"})'
-        exp_samples: [{labels: '{alertname="StorageFills"}', value: 1}]
+        expr: 'count by (alertname) (ALERTS{alertname="StorageFillingUp",alertstate="firing"})'
+        exp_samples: [{labels: '{alertname="StorageFillingUp"}', value: 1}]
 
   - name: the database grows
     interval: 1m
@@ -359,7 +359,7 @@ tests:
       - {series: 'coursegate_database_bytes', values: '9000000000+25000000x120'}
     promql_expr_test:
       - {eval_time: 75m, expr: *ringing}
-      - {eval_time: 100m, expr: *ringing, exp_samples: [{labels: '{alertname="DatabaseGrows"}', value: 1}]}
+      - {eval_time: 100m, expr: *ringing, exp_samples: [{labels: '{alertname="DatabaseGrowingFast"}', value: 1}]}
 
   - name: the machine
     interval: 1m
@@ -370,17 +370,17 @@ tests:
       - {series: 'node_memory_MemTotal_bytes', values: '100x200'}
       - {series: 'node_timex_sync_status', values: '1x99 0x100'}
       - {series: 'node_timex_maxerror_seconds', values: '16x200'}
-      - {series: 'coursegate_api_keys_ending', values: '0x99 1x100'}
+      - {series: 'coursegate_api_keys_expiring', values: '0x99 1x100'}
       - {series: 'up{job="machine",instance="a"}', values: '1x99 0x100'}
       - {series: 'up{job="coursegate",daemon="billing"}', values: '1x200'}
     promql_expr_test:
       - {eval_time: 9m, expr: *ringing}
-      - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="DiskFills"}', value: 1}]}
+      - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="DiskFillingUp"}', value: 1}]}
       - eval_time: 190m
         expr: *ringing
         exp_samples:
-          - {labels: '{alertname="DiskFills"}', value: 1}
+          - {labels: '{alertname="DiskFillingUp"}', value: 1}
           - {labels: '{alertname="MemoryLow"}', value: 1}
-          - {labels: '{alertname="ClockWrong"}', value: 1}
-          - {labels: '{alertname="KeyEnds"}', value: 1}
-          - {labels: '{alertname="MonitoringBlind"}', value: 1}
+          - {labels: '{alertname="ClockSkew"}', value: 1}
+          - {labels: '{alertname="ApiKeyExpiring"}', value: 1}
+          - {labels: '{alertname="ExporterDown"}', value: 1}

@@ -8,13 +8,13 @@
 groups:
   - name: people
     rules:
-      - alert: GrantsWait
+      - alert: GrantsDelayed
         expr: max(coursegate_grants_oldest_seconds) > 120
         for: 1m
         labels: {severity: page}
         annotations:
           summary: A lesson was passed {{ $value | humanizeDuration }} ago, and its video is still locked
-          runbook: docs/operations/runbook.md#grantswait
+          runbook: docs/operations/runbook.md#grantsdelayed
       - alert: CanaryBroken # monitor has tried it twice
         expr: max by (piece) (coursegate_canary_broken) == 1
         labels: {severity: page}
@@ -52,7 +52,7 @@ groups:
         annotations:
           summary: "{{ $labels.host }} is not responding"
           runbook: docs/operations/runbook.md#providercircuitopen
-      - alert: BotBehind
+      - alert: BotLagging
         expr: >-
           max(coursegate_telegram_oldest_update_seconds) > 60
           or max(coursegate_telegram_oldest_message_seconds{lane!="broadcast"}) > 300
@@ -61,71 +61,71 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The bot is {{ $value | humanizeDuration }} behind
-          runbook: docs/operations/runbook.md#botbehind
-      - alert: LettersFail # rejected addresses do not count
+          runbook: docs/operations/runbook.md#botlagging
+      - alert: EmailsFailing # rejected addresses do not count
         expr: >-
-          sum(increase(coursegate_letters_total{outcome=~"later|unknown"}[30m])) > 3
-          unless sum(increase(coursegate_letters_total{outcome="accepted"}[30m])) > 0
+          sum(increase(coursegate_emails_total{outcome=~"later|unknown"}[30m])) > 3
+          unless sum(increase(coursegate_emails_total{outcome="accepted"}[30m])) > 0
         labels: {severity: page}
         annotations:
           summary: The SMTP server has not accepted any email for 30 minutes
-          runbook: docs/operations/runbook.md#lettersfail
+          runbook: docs/operations/runbook.md#emailsfailing
       - alert: EmailBudgetUsed
-        expr: sum(increase(coursegate_letters_held_total[30m])) > 0
+        expr: sum(increase(coursegate_emails_deferred_total[30m])) > 0
         labels: {severity: ticket}
         annotations:
           summary: Emails to unverified addresses are waiting, because their daily budget is used up
           runbook: docs/operations/runbook.md#emailbudgetused
-      - alert: CertificatesWait
+      - alert: CertificatesDelayed
         expr: max(coursegate_certificates_due_seconds) > 300
         for: 2m
         labels: {severity: ticket}
         annotations:
           summary: A certificate has been waiting to be issued for {{ $value | humanizeDuration }}
-          runbook: docs/operations/runbook.md#certificateswait
+          runbook: docs/operations/runbook.md#certificatesdelayed
       - alert: TicketsMissing
-        expr: max(coursegate_faults{kind="tickets_missing"}) > 0
+        expr: max(coursegate_problems{kind="tickets_missing"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: Tickets have not been issued for paid orders
           runbook: docs/operations/runbook.md#ticketsmissing
-      - alert: OriginAway # counts only the streams that are live or about to start
-        expr: max(coursegate_faults{kind="origin_away"}) > 0
+      - alert: OriginDown # counts only the streams that are live or about to start
+        expr: max(coursegate_problems{kind="origin_away"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: The stream server is not responding, so nobody can go live
-          runbook: docs/operations/runbook.md#originaway
+          runbook: docs/operations/runbook.md#origindown
       - alert: PostsOverdue # a channel accepts 20 posts a minute, so a large batch takes a while
-        expr: max(coursegate_faults{kind="posts_overdue"}) > 0
+        expr: max(coursegate_problems{kind="posts_overdue"}) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: Telegram posts are overdue
           runbook: docs/operations/runbook.md#postsoverdue
-      - alert: RecordingDisk
-        expr: max(coursegate_faults{kind=~"recording_disk|recording_stopped"}) > 0
+      - alert: RecordingDiskLow
+        expr: max(coursegate_problems{kind=~"recording_disk|recording_stopped"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: Not enough disk space to record a live stream
-          runbook: docs/operations/runbook.md#recordingdisk
+          runbook: docs/operations/runbook.md#recordingdisklow
       - alert: RecordingFailed
-        expr: max(coursegate_faults{kind="recording_failed"}) > 0
+        expr: max(coursegate_problems{kind="recording_failed"}) > 0
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: A live stream recording could not be processed
           runbook: docs/operations/runbook.md#recordingfailed
-      - alert: SiteAway
+      - alert: SiteDown
         expr: probe_success{job="site"} == 0
         for: 2m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is unreachable"
-          runbook: docs/operations/runbook.md#siteaway
-      - alert: SiteFails
+          runbook: docs/operations/runbook.md#sitedown
+      - alert: SiteErrorRateHigh
         expr: >-
           sum(rate(coursegate_http_requests_seconds_count{server="api",status=~"5.."}[5m]))
           / sum(rate(coursegate_http_requests_seconds_count{server="api"}[5m])) > 0.05
@@ -134,35 +134,35 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The site returns a server error for {{ $value | humanizePercentage }} of requests
-          runbook: docs/operations/runbook.md#sitefails
+          runbook: docs/operations/runbook.md#siteerrorratehigh
 
   - name: money
     rules:
-      - alert: LedgerNotZero
-        expr: max(coursegate_ledger_faults) > 0
+      - alert: LedgerUnbalanced
+        expr: max(coursegate_ledger_errors) > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: Payments and ledger entries do not match for {{ $value }} orders
-          runbook: docs/operations/runbook.md#ledgernotzero
+          runbook: docs/operations/runbook.md#ledgerunbalanced
       - alert: PaymentsUnsettled # refunds take a bank some hours
-        expr: max(coursegate_unsettled_seconds{what="payments"}) > 600 or max(coursegate_unsettled_seconds{what="refunds"}) > 86400
+        expr: max(coursegate_oldest_pending_payment_seconds{what="payments"}) > 600 or max(coursegate_oldest_pending_payment_seconds{what="refunds"}) > 86400
         for: 1m
         labels: {severity: page}
         annotations:
           summary: A payment status has been unknown for {{ $value | humanizeDuration }}
           runbook: docs/operations/runbook.md#paymentsunsettled
-      - alert: GiftsUnknown # the list of transactions settles a gift within 15 minutes
+      - alert: GiftOutcomesUnknown # the list of transactions settles a gift within 15 minutes
         expr: max(coursegate_gifts_unknown) > 0
         for: 20m
         labels: {severity: ticket}
         annotations:
           summary: The payment status of {{ $value }} Telegram gifts is unknown
-          runbook: docs/operations/runbook.md#giftsunknown
+          runbook: docs/operations/runbook.md#giftoutcomesunknown
 
   - name: daemons
     rules:
-      - alert: DaemonAway # no instance responds; a daemon unseen for an hour is assumed to be removed on purpose
+      - alert: DaemonDown # no instance responds; a daemon unseen for an hour is assumed to be removed on purpose
         # An enabled module is expected even if it has never run, and a disabled one is not expected.
         expr: >-
           group by (daemon) (last_over_time(up{job="coursegate"}[1h])
@@ -173,14 +173,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.daemon }} is down"
-          runbook: docs/operations/runbook.md#daemonaway
-      - alert: DaemonsNever # without daemon targets, no daemon alert can fire
+          runbook: docs/operations/runbook.md#daemondown
+      - alert: DaemonsAbsent # without daemon targets, no daemon alert can fire
         expr: absent(up{job="coursegate"}) and on () count(up) > 0
         for: 30m
         labels: {severity: page}
         annotations:
           summary: Prometheus has no daemon targets
-          runbook: docs/operations/runbook.md#daemonsnever
+          runbook: docs/operations/runbook.md#daemonsabsent
       - alert: ModulesDiffer # they differ for a moment in each rolling restart
         expr: max by (module) (coursegate_module_enabled) != min by (module) (coursegate_module_enabled)
         for: 15m
@@ -201,13 +201,13 @@ groups:
         annotations:
           summary: "{{ $labels.daemon }} restarted {{ $value }} times in 30 minutes"
           runbook: docs/operations/runbook.md#daemonrestarts
-      - alert: OutboxOld
+      - alert: OutboxDelayed
         expr: max by (daemon) (coursegate_outbox_oldest_seconds) > 60
         for: 1m
         labels: {severity: page}
         annotations:
           summary: An event of {{ $labels.daemon }} has waited {{ $value | humanizeDuration }} for the broker
-          runbook: docs/operations/runbook.md#outboxold
+          runbook: docs/operations/runbook.md#outboxdelayed
       - alert: DeadLetters
         expr: max by (queue) (coursegate_queue_ready{queue=~".+[.]dead"}) > 0
         for: 1m
@@ -215,13 +215,13 @@ groups:
         annotations:
           summary: "{{ $labels.queue }} has {{ $value }} dead letters"
           runbook: docs/operations/runbook.md#deadletters
-      - alert: UnheardEvents # keep-queues brings them back within a minute
-        expr: max(coursegate_queue_ready{queue=~".+[.]unheard"}) > 0
+      - alert: UnroutedEvents # keep-queues brings them back within a minute
+        expr: max(coursegate_queue_ready{queue=~".+[.]unrouted"}) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} events were not routed to any queue"
-          runbook: docs/operations/runbook.md#unheardevents
+          runbook: docs/operations/runbook.md#unroutedevents
       - alert: WritesPaused
         expr: min_over_time(coursegate_boomstream_writes_paused[4h]) == 1 and coursegate_boomstream_writes_paused offset 4h == 1
         labels: {severity: ticket}
@@ -231,20 +231,20 @@ groups:
 
   - name: machine
     rules:
-      - alert: DatabaseAway
+      - alert: DatabaseDown
         expr: pg_up == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: PostgreSQL is not responding
-          runbook: docs/operations/runbook.md#databaseaway
-      - alert: DatabaseFull
+          runbook: docs/operations/runbook.md#databasedown
+      - alert: DatabaseConnectionsHigh
         expr: sum(pg_stat_activity_count) / max(pg_settings_max_connections) > 0.9
         for: 5m
         labels: {severity: page}
         annotations:
           summary: PostgreSQL has {{ $value | humanizePercentage }} of its connections in use
-          runbook: docs/operations/runbook.md#databasefull
+          runbook: docs/operations/runbook.md#databaseconnectionshigh
       - alert: DatabaseLocked # migrations lock tables briefly
         expr: max by (datname) (pg_locks_count{mode="accessexclusivelock"}) > 0
         for: 2m
@@ -252,14 +252,14 @@ groups:
         annotations:
           summary: A table lock in {{ $labels.datname }} is blocking other queries
           runbook: docs/operations/runbook.md#databaselocked
-      - alert: BrokerBlocks
+      - alert: BrokerBlocked
         expr: max(coursegate_amqp_blocked) == 1
         for: 1m
         labels: {severity: page}
         annotations:
           summary: RabbitMQ is blocking publishers because memory or disk space is low
-          runbook: docs/operations/runbook.md#brokerblocks
-      - alert: DiskFills
+          runbook: docs/operations/runbook.md#brokerblocked
+      - alert: DiskFillingUp
         expr: >-
           node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs|fuse.*"} / node_filesystem_size_bytes < 0.07
           or (node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs|fuse.*"} / node_filesystem_size_bytes < 0.25
@@ -268,21 +268,21 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.mountpoint }} has {{ $value | humanizePercentage }} free space left"
-          runbook: docs/operations/runbook.md#diskfills
-      - alert: StorageFills
+          runbook: docs/operations/runbook.md#diskfillingup
+      - alert: StorageFillingUp
         expr: sum(max by (kind) (coursegate_stored_bytes)) / min(coursegate_stored_limit_bytes) > 0.8
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: Buyers' files and texts use {{ $value | humanizePercentage }} of STORED_MB_IN_ALL
-          runbook: docs/operations/runbook.md#storagefills
-      - alert: DatabaseGrows # long before DiskFills, and without an exporter on the database's machine
+          summary: Buyers' files and texts use {{ $value | humanizePercentage }} of MAX_STORAGE_MB
+          runbook: docs/operations/runbook.md#storagefillingup
+      - alert: DatabaseGrowingFast # long before DiskFillingUp, and without an exporter on the database's machine
         expr: max(coursegate_database_bytes) - max(min_over_time(coursegate_database_bytes[6h])) > 2e9
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: The database has grown by {{ $value | humanize }}B in six hours
-          runbook: docs/operations/runbook.md#databasegrows
+          runbook: docs/operations/runbook.md#databasegrowingfast
       - alert: MemoryLow
         expr: node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes < 0.05
         for: 10m
@@ -290,27 +290,27 @@ groups:
         annotations:
           summary: The host has {{ $value | humanizePercentage }} of its memory available
           runbook: docs/operations/runbook.md#memorylow
-      - alert: ClockWrong # sign-ins and codes depend on it
+      - alert: ClockSkew # sign-ins and codes depend on it
         expr: min_over_time(node_timex_sync_status[10m]) == 0 and node_timex_maxerror_seconds >= 16
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: The system clock is not synchronized
-          runbook: docs/operations/runbook.md#clockwrong
-      - alert: CertificateEnds # Caddy and certbot renew a month ahead
+          runbook: docs/operations/runbook.md#clockskew
+      - alert: TlsCertificateExpiring # Caddy and certbot renew a month ahead
         expr: min by (instance) (probe_ssl_earliest_cert_expiry{job="site"}) - time() < 14 * 86400
         for: 1h
         labels: {severity: ticket}
         annotations:
           summary: The TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
-          runbook: docs/operations/runbook.md#certificateends
-      - alert: ArchiveFails # the WAL that waits can fill the disk within a day
+          runbook: docs/operations/runbook.md#tlscertificateexpiring
+      - alert: WalArchiveFailing # the WAL that waits can fill the disk within a day
         expr: max(coursegate_backup_failed{what="archive"}) == 1
         for: 5m
         labels: {severity: page}
         annotations:
           summary: Database changes are not being archived
-          runbook: docs/operations/runbook.md#archivefails
+          runbook: docs/operations/runbook.md#walarchivefailing
       - alert: BackupOld # a backup and a test restore run each night
         expr: >-
           max by (what) (coursegate_backup_age_seconds{what!="archive"}) > 26 * 3600
@@ -322,7 +322,7 @@ groups:
             {{ if eq $labels.what "proof" }}The last backup has not been verified by a test restore{{ else }}There is no
             recent backup{{ end }}
           runbook: docs/operations/runbook.md#backupold
-      - alert: BackupNever # the age appears with the first try; a new installation has one night for it
+      - alert: BackupMissing # the age appears with the first try; a new installation has one night for it
         expr: absent(coursegate_backup_age_seconds{what="backup"}) or on () absent(coursegate_backup_age_seconds{what="proof"})
         for: 26h
         labels: {severity: ticket}
@@ -330,21 +330,21 @@ groups:
           summary: >-
             {{ if eq $labels.what "proof" }}No backup has ever been verified by a test restore{{ else }}There has never
             been a backup{{ end }}
-          runbook: docs/operations/runbook.md#backupnever
-      - alert: KeyEnds
-        expr: max(coursegate_api_keys_ending) > 0
+          runbook: docs/operations/runbook.md#backupmissing
+      - alert: ApiKeyExpiring
+        expr: max(coursegate_api_keys_expiring) > 0
         for: 1h
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} API keys in daily use expire within three days"
-          runbook: docs/operations/runbook.md#keyends
-      - alert: MonitoringBlind
+          runbook: docs/operations/runbook.md#apikeyexpiring
+      - alert: ExporterDown
         expr: up{job!="coursegate"} == 0
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: No metrics from {{ $labels.job }} ({{ $labels.instance }})
-          runbook: docs/operations/runbook.md#monitoringblind
+          runbook: docs/operations/runbook.md#exporterdown
   - name: lost
     interval: 5s # monitor has checked twice
     rules:

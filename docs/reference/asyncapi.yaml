@@ -7,7 +7,7 @@ info:
   description: >-
     Daemons tell each other what happened by JSON events over RabbitMQ. Every body is a CloudEvents 1.0 structured
     JSON object (proto-schemas/events/envelope.v1.schema.json) around the event itself. Messages are persistent, mandatory and
-    confirmed; a queue's reader acknowledges by hand. What no queue wants goes to <AMQP_PREFIX>.unheard.
+    confirmed; a queue's reader acknowledges by hand. What no queue wants goes to <AMQP_PREFIX>.unrouted.
 defaultContentType: application/cloudevents+json
 servers:
   broker:
@@ -34,8 +34,8 @@ channels:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
       - {service: box-office, queue: box-office.tickets}
       - {service: rewards, queue: rewards.certificates}
-      - {service: stage, queue: stage.thanks}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: stage, queue: stage.tips}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -54,7 +54,7 @@ channels:
     x-published-by: [billing, web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -67,26 +67,26 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/access_rule_changed.v1.schema.json'}
-  notice_wanted.v1:
+  notification_requested.v1:
     description: >-
       Requests a notification, which is sent once, through the user's channel and outside their quiet hours.
     x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, stepik-sync, web-gateway, webhook-sender]
     x-read-by:
-      - {service: telegram-bot, queue: telegram-bot.notices}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: telegram-bot, queue: telegram-bot.notifications}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_notice_wanted
+      operationId: receive_notification_requested
       message:
-        name: notice_wanted
+        name: notification_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/notice_wanted.v1.schema.json'}
-  audit_noted.v1:
+                data: {$ref: '../../proto-schemas/events/notification_requested.v1.schema.json'}
+  audit_entry_created.v1:
     description: >-
       A user made a change in a daemon that does not own the audit log. web-gateway records it there exactly once.
     x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, telegram-bot, webhook-sender]
@@ -95,21 +95,21 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_audit_noted
+      operationId: receive_audit_entry_created
       message:
-        name: audit_noted
+        name: audit_entry_created
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/audit_noted.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/audit_entry_created.v1.schema.json'}
   order_paid.v1:
     description: >-
       An order was paid or was free, and access has been granted. Once per order.
     x-published-by: [billing]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -122,25 +122,25 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../services/billing/events/order_paid.v1.schema.json'}
-  refund_made.v1:
+  refund_succeeded.v1:
     description: >-
       A full or partial refund of a paid order was completed. Once per refund.
     x-published-by: [billing]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_refund_made
+      operationId: receive_refund_succeeded
       message:
-        name: refund_made
+        name: refund_succeeded
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../services/billing/events/refund_made.v1.schema.json'}
-  stars_invoice_wanted.v1:
+                data: {$ref: '../../services/billing/events/refund_succeeded.v1.schema.json'}
+  stars_invoice_requested.v1:
     description: >-
       A buyer wants to pay for an order with Telegram Stars. The seller's bot creates the invoice.
     x-published-by: [billing]
@@ -149,16 +149,16 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_stars_invoice_wanted
+      operationId: receive_stars_invoice_requested
       message:
-        name: stars_invoice_wanted
+        name: stars_invoice_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/stars_invoice_wanted.v1.schema.json'}
-  stars_refund_wanted.v1:
+                data: {$ref: '../../proto-schemas/events/stars_invoice_requested.v1.schema.json'}
+  stars_refund_requested.v1:
     description: >-
       Requests a full refund of a Telegram Stars payment from the bot that received it.
     x-published-by: [billing]
@@ -167,16 +167,16 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_stars_refund_wanted
+      operationId: receive_stars_refund_requested
       message:
-        name: stars_refund_wanted
+        name: stars_refund_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/stars_refund_wanted.v1.schema.json'}
-  stars_cancellation_wanted.v1:
+                data: {$ref: '../../proto-schemas/events/stars_refund_requested.v1.schema.json'}
+  stars_cancellation_requested.v1:
     description: >-
       Asks the bot that received the first payment of a subscription to stop its renewal at Telegram.
     x-published-by: [billing]
@@ -185,21 +185,21 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_stars_cancellation_wanted
+      operationId: receive_stars_cancellation_requested
       message:
-        name: stars_cancellation_wanted
+        name: stars_cancellation_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/stars_cancellation_wanted.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/stars_cancellation_requested.v1.schema.json'}
   name_entered.v1:
     description: >-
       A user whose account has no name entered one in a form. web-gateway saves it to the account.
     x-published-by: [billing]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.finds}
+      - {service: web-gateway, queue: web-gateway.email-matches}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -217,8 +217,8 @@ channels:
       Boomstream confirmed a grant, and the lesson's videos are unlocked. Emitted once per grant.
     x-published-by: [boomstream-grant]
     x-read-by:
-      - {service: telegram-bot, queue: telegram-bot.notices}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: telegram-bot, queue: telegram-bot.notifications}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -236,7 +236,7 @@ channels:
       Boomstream rejected a grant.
     x-published-by: [boomstream-grant]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -254,7 +254,7 @@ channels:
       A grant was revoked, manually or because its cause ended, and Boomstream has confirmed it.
     x-published-by: [boomstream-grant]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -272,7 +272,7 @@ channels:
       A requested or daily reconciliation has compared a course's grants with Boomstream's buyers.
     x-published-by: [boomstream-grant]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -291,7 +291,7 @@ channels:
     x-published-by: [box-office, stage]
     x-read-by:
       - {service: billing, queue: billing.listings}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -310,7 +310,7 @@ channels:
     x-published-by: [box-office]
     x-read-by:
       - {service: billing, queue: billing.returns}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -328,7 +328,7 @@ channels:
       A ticketed event (show) was published, updated or cancelled. Not emitted for drafts.
     x-published-by: [box-office]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -341,49 +341,49 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../services/box-office/events/show_changed.v1.schema.json'}
-  unit_used.v1:
+  homework_submitted.v1:
     description: >-
       A buyer used a unit of a package to submit a task.
     x-published-by: [fulfilment]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_unit_used
+      operationId: receive_homework_submitted
       message:
-        name: unit_used
+        name: homework_submitted
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../services/fulfilment/events/unit_used.v1.schema.json'}
-  task_done.v1:
+                data: {$ref: '../../services/fulfilment/events/homework_submitted.v1.schema.json'}
+  task_completed.v1:
     description: >-
       A task submitted by a buyer was completed. Once per task.
     x-published-by: [fulfilment]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_task_done
+      operationId: receive_task_completed
       message:
-        name: task_done
+        name: task_completed
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../services/fulfilment/events/task_done.v1.schema.json'}
+                data: {$ref: '../../services/fulfilment/events/task_completed.v1.schema.json'}
   sync_requested.v1:
     description: >-
       Requests an immediate sync of one student's progress, ahead of the sweep.
     x-published-by: [monitor, web-gateway]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.requests}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -396,7 +396,7 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/sync_requested.v1.schema.json'}
-  post_wanted.v1:
+  post_requested.v1:
     description: >-
       Requests that a channel post be published, edited or deleted. Only a higher revision takes effect.
     x-published-by: [publisher]
@@ -405,21 +405,21 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_post_wanted
+      operationId: receive_post_requested
       message:
-        name: post_wanted
+        name: post_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/post_wanted.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/post_requested.v1.schema.json'}
   exam_finished.v1:
     description: >-
       An exam attempt was submitted and graded.
     x-published-by: [rewards]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -438,7 +438,7 @@ channels:
     x-published-by: [rewards]
     x-read-by:
       - {service: rewards, queue: rewards.gifts}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -451,25 +451,25 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../services/rewards/events/certificate_issued.v1.schema.json'}
-  certificate_withdrawn.v1:
+  certificate_revoked.v1:
     description: >-
       A certificate was revoked by staff or by a refund. Emitted once for each of its courses.
     x-published-by: [rewards]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_certificate_withdrawn
+      operationId: receive_certificate_revoked
       message:
-        name: certificate_withdrawn
+        name: certificate_revoked
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../services/rewards/events/certificate_withdrawn.v1.schema.json'}
-  gift_wanted.v1:
+                data: {$ref: '../../services/rewards/events/certificate_revoked.v1.schema.json'}
+  gift_requested.v1:
     description: >-
       Asks a bot to buy one gift and send it to a user or a channel. Each purchase is paid at most once.
     x-published-by: [rewards]
@@ -478,16 +478,16 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_gift_wanted
+      operationId: receive_gift_requested
       message:
-        name: gift_wanted
+        name: gift_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/gift_wanted.v1.schema.json'}
-  questions_wanted.v1:
+                data: {$ref: '../../proto-schemas/events/gift_requested.v1.schema.json'}
+  questions_requested.v1:
     description: >-
       An author requested an import of exam questions from a course's steps. Events never include the steps or their correct answers.
     x-published-by: [rewards]
@@ -496,15 +496,15 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_questions_wanted
+      operationId: receive_questions_requested
       message:
-        name: questions_wanted
+        name: questions_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/questions_wanted.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/questions_requested.v1.schema.json'}
   course_structure_synced.v1:
     description: >-
       A sync from Stepik found changes in the course's modules, lessons or steps, or ran for the first time.
@@ -513,8 +513,8 @@ channels:
       - {service: billing, queue: billing.courses}
       - {service: boomstream-grant, queue: boomstream-grant.changes}
       - {service: rewards, queue: rewards.certificates}
-      - {service: rewards, queue: rewards.places}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: rewards, queue: rewards.leaderboard}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -533,7 +533,7 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -552,7 +552,7 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -570,8 +570,8 @@ channels:
       Exactly one student of a Stepik course matches the email address of an account that has no Stepik ID.
     x-published-by: [stepik-sync]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
-      - {service: web-gateway, queue: web-gateway.finds}
+      - {service: web-gateway, queue: web-gateway.event-log}
+      - {service: web-gateway, queue: web-gateway.email-matches}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -591,9 +591,9 @@ channels:
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.passes}
       - {service: rewards, queue: rewards.certificates}
-      - {service: rewards, queue: rewards.places}
-      - {service: telegram-bot, queue: telegram-bot.notices}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: rewards, queue: rewards.leaderboard}
+      - {service: telegram-bot, queue: telegram-bot.notifications}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -611,8 +611,8 @@ channels:
       A requested sync finished, successfully or not.
     x-published-by: [stepik-sync]
     x-read-by:
-      - {service: telegram-bot, queue: telegram-bot.notices}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: telegram-bot, queue: telegram-bot.notifications}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -661,24 +661,24 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/structure_sync_due.v1.schema.json'}
-  notice_sent.v1:
+  notification_sent.v1:
     description: >-
       A student was notified about unlocked videos. Emitted once per notification and course.
     x-published-by: [telegram-bot]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_notice_sent
+      operationId: receive_notification_sent
       message:
-        name: notice_sent
+        name: notification_sent
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/notice_sent.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/notification_sent.v1.schema.json'}
   stars_paid.v1:
     description: >-
       An invoice was paid with Telegram Stars. Emitted once per charge.
@@ -697,7 +697,7 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/stars_paid.v1.schema.json'}
-  stars_answered.v1:
+  stars_request_completed.v1:
     description: >-
       Telegram reported the outcome of a Stars invoice or refund. Read it from the slice's views; the event only signals the change.
     x-published-by: [telegram-bot]
@@ -706,60 +706,60 @@ channels:
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_stars_answered
+      operationId: receive_stars_request_completed
       message:
-        name: stars_answered
+        name: stars_request_completed
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/stars_answered.v1.schema.json'}
-  post_answered.v1:
+                data: {$ref: '../../proto-schemas/events/stars_request_completed.v1.schema.json'}
+  post_status_changed.v1:
     description: >-
       A post request has an outcome. Read it from the slice's views; the event only signals the change.
     x-published-by: [telegram-bot]
     x-read-by:
-      - {service: publisher, queue: publisher.answers}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: publisher, queue: publisher.post-statuses}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_post_answered
+      operationId: receive_post_status_changed
       message:
-        name: post_answered
+        name: post_status_changed
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/post_answered.v1.schema.json'}
-  gift_answered.v1:
+                data: {$ref: '../../proto-schemas/events/post_status_changed.v1.schema.json'}
+  gift_status_changed.v1:
     description: >-
       A gift request has an outcome: done, refused, unknown or not done. Read it from the slice's views; the event only signals the change.
     x-published-by: [telegram-bot]
     x-read-by:
       - {service: rewards, queue: rewards.gifts}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_gift_answered
+      operationId: receive_gift_status_changed
       message:
-        name: gift_answered
+        name: gift_status_changed
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/gift_answered.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/gift_status_changed.v1.schema.json'}
   gift_list_changed.v1:
     description: >-
       A bot's gift catalog or balance changed since the last poll. Read them from the slice's views; the event only signals the change.
     x-published-by: [telegram-bot]
     x-read-by:
       - {service: rewards, queue: rewards.gifts}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -779,7 +779,7 @@ channels:
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
       - {service: stepik-sync, queue: stepik-sync.work}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -798,7 +798,7 @@ channels:
     x-published-by: [web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -817,7 +817,7 @@ channels:
     x-published-by: [web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -844,7 +844,7 @@ channels:
       - {service: rewards, queue: rewards.accounts}
       - {service: stage, queue: stage.accounts}
       - {service: telegram-bot, queue: telegram-bot.accounts}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
       - {service: webhook-sender, queue: webhook-sender.accounts}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -864,7 +864,7 @@ channels:
     x-published-by: [web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -877,32 +877,32 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/boom_code_rotated.v1.schema.json'}
-  sign_in_link_given.v1:
+  sign_in_link_issued.v1:
     description: >-
       Staff created a sign-in link for a student's account (the link is not included).
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: telegram-bot, queue: telegram-bot.notices}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: telegram-bot, queue: telegram-bot.notifications}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_sign_in_link_given
+      operationId: receive_sign_in_link_issued
       message:
-        name: sign_in_link_given
+        name: sign_in_link_issued
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/sign_in_link_given.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/sign_in_link_issued.v1.schema.json'}
   grant_requested.v1:
     description: >-
       A staff member manually unlocks a lesson's videos for a user.
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: boomstream-grant, queue: boomstream-grant.orders}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: boomstream-grant, queue: boomstream-grant.requests}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -920,8 +920,8 @@ channels:
       A staff member manually locks a lesson's videos for a user.
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: boomstream-grant, queue: boomstream-grant.orders}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: boomstream-grant, queue: boomstream-grant.requests}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -939,8 +939,8 @@ channels:
       A staff member undoes a recent manual request, as if it had never been made.
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: boomstream-grant, queue: boomstream-grant.orders}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: boomstream-grant, queue: boomstream-grant.requests}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -958,8 +958,8 @@ channels:
       A user requested a reconciliation of the course's grants with Boomstream's buyers.
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: boomstream-grant, queue: boomstream-grant.orders}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: boomstream-grant, queue: boomstream-grant.requests}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -972,44 +972,44 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/audit_requested.v1.schema.json'}
-  devices_requested.v1:
+  device_reset_requested.v1:
     description: >-
       A student's remaining Boomstream device activations must be checked because playback failed, or staff reset the device limit.
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: boomstream-grant, queue: boomstream-grant.orders}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: boomstream-grant, queue: boomstream-grant.requests}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_devices_requested
+      operationId: receive_device_reset_requested
       message:
-        name: devices_requested
+        name: device_reset_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/devices_requested.v1.schema.json'}
-  takeover_requested.v1:
+                data: {$ref: '../../proto-schemas/events/device_reset_requested.v1.schema.json'}
+  buyer_import_requested.v1:
     description: >-
       A staff member imports or ignores Boomstream buyers that were created outside Coursegate.
     x-published-by: [web-gateway]
     x-read-by:
-      - {service: boomstream-grant, queue: boomstream-grant.orders}
-      - {service: web-gateway, queue: web-gateway.feed}
+      - {service: boomstream-grant, queue: boomstream-grant.requests}
+      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
-      operationId: receive_takeover_requested
+      operationId: receive_buyer_import_requested
       message:
-        name: takeover_requested
+        name: buyer_import_requested
         schemaFormat: application/schema+json;version=draft-07
         payload:
           allOf:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
-                data: {$ref: '../../proto-schemas/events/takeover_requested.v1.schema.json'}
+                data: {$ref: '../../proto-schemas/events/buyer_import_requested.v1.schema.json'}
   free_order_requested.v1:
     description: >-
       Staff added a guest, and billing gives that person the product.

@@ -21,7 +21,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/events/subscriptions.hpp"
 #include "coursegate/http/client.hpp"
 #include "coursegate/http/server.hpp"

@@ -3377,7 +3377,7 @@ paths:
       x-scope: people
       summary: Reply to a support request
       description: >-
-        The reply goes to the chat that the requester last used, or is sent as a notification. Emits `notice_wanted`.
+        The reply goes to the chat that the requester last used, or is sent as a notification. Emits `notification_requested`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -3477,7 +3477,7 @@ paths:
       x-scope: me
       summary: Contact support
       description: >-
-        Limited to 5 new requests and 20 messages per user per day, and 40 messages per request. Emits `notice_wanted`
+        Limited to 5 new requests and 20 messages per user per day, and 40 messages per request. Emits `notification_requested`
         for the course staff, unless the request is already awaiting a reply.
       security: *by_key
       parameters:
@@ -3914,7 +3914,7 @@ paths:
       summary: Reset a student's device limit
       description: >-
         Boomstream limits the number of devices per student (`Recovery`). This restores the subscription's allowance
-        wherever it is used up in the course. Emits `devices_requested`.
+        wherever it is used up in the course. Emits `device_reset_requested`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -4486,7 +4486,7 @@ paths:
         An imported buyer belongs to the student: the student's own code replaces the old one, and the course's expiry
         applies. If the rules unlock nothing in the subscription for the student, `keep` unlocks its lessons manually so
         that no access is lost, and `rules` locks them until they are passed. `leave` ignores all external buyers of the
-        course and stops reporting them. At most 500 per call. Emits `takeover_requested`.
+        course and stops reporting them. At most 500 per call. Emits `buyer_import_requested`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'

@@ -29,7 +29,7 @@ try {
             crypto_pay_at =
                 env.url("CRYPTO_PAY_URL", "base URL of the Crypto Pay API", std::string(crypto_pay_url));
             years = static_cast<int>(env.integer(
-                "ORDERS_KEPT_YEARS", "years to retain orders after the buyer account is deleted", 0, 100, 5));
+                "ORDER_RETENTION_YEARS", "years to retain orders after the buyer account is deleted", 0, 100, 5));
             env.reject_known_secrets({yookassa_at, stripe_at, crypto_pay_at});
         }};
     auto& db = daemon.database();
@@ -47,8 +47,8 @@ try {
 
     auto& subscriptions = daemon.subscriptions();
     subscriptions.on<events::stars_paid>("billing.stars", "billing.on_stars_paid", on_stars_paid{db});
-    subscriptions.on<events::stars_answered>(
-        "billing.stars", "billing.on_stars_answered", on_stars_answered{db});
+    subscriptions.on<events::stars_request_completed>(
+        "billing.stars", "billing.on_stars_request_completed", on_stars_request_completed{db});
 
     const site::pages pages;
     const context ctx{db, daemon.keys(), pages, money, site_url};

@@ -13,10 +13,10 @@ config read_config(runtime::environment& env)
         "BOOMSTREAM_CONCURRENCY", "maximum concurrent Boomstream requests per instance", 1, 256, 4));
     const auto deadline = std::chrono::seconds(
         env.integer("BOOMSTREAM_DEADLINE_SECONDS", "timeout of a Boomstream request", 1, 120, 10));
-    out.workers.daily_audit_budget = static_cast<int>(env.integer("BOOMSTREAM_AUDIT_BUDGET",
+    out.workers.daily_audit_budget = static_cast<int>(env.integer("BOOMSTREAM_AUDIT_MAX_REPAIRS",
         "maximum mismatches that the daily audit repairs per course; 0: report only", 0, 1'000'000, 100));
 
-    out.workers.max_concurrent_moves = static_cast<int>(env.integer("BOOMSTREAM_MOVES_AT_ONCE",
+    out.workers.max_concurrent_moves = static_cast<int>(env.integer("BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS",
         "maximum concurrent migrations of legacy shared codes, and of unlocked videos out of group "
         "subscriptions; 0: disabled",
         0, 10'000, 50));

@@ -24,12 +24,12 @@ try {
             site_url = env.url("APP_URL", "public URL of the site");
             constexpr std::int64_t limit = 1'000'000'000;
             limits.buyer = env.integer(
-                "STORED_MB_PER_BUYER", "file storage quota per buyer, in MB", 1, limit, limits.buyer);
-            limits.package = env.integer("STORED_MB_PER_PACKAGE",
+                "MAX_STORAGE_MB_PER_BUYER", "file storage quota per buyer, in MB", 1, limit, limits.buyer);
+            limits.package = env.integer("MAX_STORAGE_MB_PER_PACKAGE",
                 "file and text storage quota per package, in MB", 1, limit, limits.package);
-            limits.author = env.integer("STORED_MB_PER_AUTHOR",
+            limits.author = env.integer("MAX_STORAGE_MB_PER_AUTHOR",
                 "file and text storage quota per author, in MB", 1, limit, limits.author);
-            limits.all = env.integer("STORED_MB_IN_ALL",
+            limits.all = env.integer("MAX_STORAGE_MB",
                 "total file and text storage quota, in MB; keep it below the free disk space of the database",
                 1, limit, limits.all);
         }};

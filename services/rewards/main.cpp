@@ -24,7 +24,7 @@ try {
         "Certificates, exams, Telegram gifts and course leaderboards.", [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "public URL of the site");
-            gift_stars_a_day = env.integer("GIFTS_STARS_A_DAY",
+            gift_stars_a_day = env.integer("GIFTS_MAX_STARS_PER_DAY",
                 "maximum Stars a bot can spend on gifts per day, overriding limits set by authors", 0,
                 10'000'000, 500);
         }};

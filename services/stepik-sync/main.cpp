@@ -10,7 +10,7 @@
 #include "handlers/on_sync_requested.hpp"
 #include "handlers/poller.hpp"
 #include "handlers/timers.hpp"
-#include "integrations/rewards/on_questions_wanted.hpp"
+#include "integrations/rewards/on_questions_requested.hpp"
 
 int main(int argc, char** argv)
 try {

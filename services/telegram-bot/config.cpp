@@ -128,7 +128,7 @@ config read_config(runtime::environment& env)
     out.gifts_poll = std::chrono::milliseconds(std::lround(
         1000 * env.number("GIFTS_POLL_SECONDS",
                    "seconds between refreshes of the gift catalog and balance of each bot", 0.1, 120, 60)));
-    out.gift_stars_a_day = env.integer("GIFTS_STARS_A_DAY",
+    out.gift_stars_a_day = env.integer("GIFTS_MAX_STARS_PER_DAY",
         "maximum Stars a bot can spend on gifts per day, overriding limits set by authors", 0, 10'000'000,
         500);
 

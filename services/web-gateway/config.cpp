@@ -218,7 +218,7 @@ std::vector<base::secret> read_other_bots(runtime::environment& env)
 
 std::set<std::string> read_disabled_methods(runtime::environment& env)
 {
-    std::istringstream names(env.text("SIGN_IN_WAYS_OFF",
+    std::istringstream names(env.text("DISABLED_SIGN_IN_METHODS",
         "disabled sign-in methods, comma separated: email, code, password, telegram, stepik, google", ""));
     std::set<std::string> out;
     for (std::string entry; std::getline(names, entry, ',');) {
@@ -226,7 +226,7 @@ std::set<std::string> read_disabled_methods(runtime::environment& env)
         if (name == "email" || name == "code" || name == "password" || parse_provider(name))
             out.insert(name);
         else
-            env.add_error("SIGN_IN_WAYS_OFF: '" + name +
+            env.add_error("DISABLED_SIGN_IN_METHODS: '" + name +
                           "' is not one of email, code, password, telegram, stepik, google");
     }
     return out;
@@ -305,7 +305,7 @@ config read_config(runtime::environment& env)
     out.api_requests_per_minute = static_cast<int>(env.integer("API_REQUESTS_PER_MINUTE",
         "rate limit for each personal API key in this process; 0: no limit", 0, 1'000'000, 600));
     out.daily_audit_bytes =
-        1'000'000 * env.integer("CHANGES_MB_PER_DAY",
+        1'000'000 * env.integer("AUDIT_LOG_MAX_MB_PER_DAY",
                         "daily audit log quota per user, in megabytes; 0: no limit", 0, 1'000'000, 50);
     out.environment_course = read_course(env);
     out.play_url =

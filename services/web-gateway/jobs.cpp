@@ -31,7 +31,7 @@ void add_gauge_timers(runtime::slice_daemon& daemon)
     // Crash before COMMIT: the next run writes the notifications. After COMMIT: the outbox has them.
     daemon.run_periodically(std::chrono::minutes(10), "ending keys", [&db]() -> async::task<void> {
         static auto& ending = metrics::get_gauge(
-            "coursegate_api_keys_ending", "Personal API keys in daily use that expire within three days");
+            "coursegate_api_keys_expiring", "Personal API keys in daily use that expire within three days");
         ending.set(co_await db.transact(notify_expiring_api_keys));
     });
     daemon.run_periodically(std::chrono::minutes(10), "database size", [&db]() -> async::task<void> {

@@ -11,7 +11,7 @@
 #include "handlers/middleware/student_services.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/operations/dead_letters.hpp"
-#include "handlers/operations/on_audit_noted.hpp"
+#include "handlers/operations/on_audit_entry_created.hpp"
 #include "handlers/people/on_stepik_account_found.hpp"
 #include "handlers/profile/on_name_entered.hpp"
 #include "handlers/proxy/reverse_proxy.hpp"
@@ -52,14 +52,14 @@ try {
     listener.on_notification(std::string(feed_channel), [&feed] { feed.wake(); });
     on_event append_to_log{daemon.executor(), db};
     auto& subscriptions = daemon.subscriptions();
-    subscriptions.on_any("web-gateway.feed", "web_gateway.on_event",
+    subscriptions.on_any("web-gateway.event-log", "web_gateway.on_event",
         [&](events::message_context& context) { return append_to_log.handle(context); });
-    subscriptions.on<events::audit_noted>(
-        "web-gateway.audit", "web_gateway.on_audit_noted", on_audit_noted{db});
+    subscriptions.on<events::audit_entry_created>(
+        "web-gateway.audit", "web_gateway.on_audit_entry_created", on_audit_entry_created{db});
     subscriptions.on<events::stepik_account_found>(
-        "web-gateway.finds", "web_gateway.on_stepik_account_found", on_stepik_account_found{db});
+        "web-gateway.email-matches", "web_gateway.on_stepik_account_found", on_stepik_account_found{db});
     subscriptions.on<events::name_entered>(
-        "web-gateway.finds", "web_gateway.on_name_entered", on_name_entered{db});
+        "web-gateway.email-matches", "web_gateway.on_name_entered", on_name_entered{db});
 
     environment_course from_environment{db, keys, cfg.environment_course};
     http::client web{daemon.executor()};

@@ -412,11 +412,11 @@ components:
           - access_rule_changed
           - audit_completed
           - order_paid
-          - refund_made
-          - unit_used
-          - task_done
+          - refund_succeeded
+          - homework_submitted
+          - task_completed
           - certificate_issued
-          - certificate_withdrawn
+          - certificate_revoked
           - exam_finished
     DeliveryState: {type: string, enum: [waiting, delivered, given_up]}
     Webhook:

@@ -120,7 +120,7 @@ TEST_CASE("every event is published by the source in its example and has a consu
         // Any daemon may request a notification, write an audit entry, change an entitlement or request a sync. Every
         // other event has a single publisher.
         static const std::set<std::string> of_many{
-            "notice_wanted", "audit_noted", "entitlement_changed", "access_rule_changed", "sync_requested"};
+            "notification_requested", "audit_entry_created", "entitlement_changed", "access_rule_changed", "sync_requested"};
         if (e.type == "listings_changed") // each daemon publishes its own listings
             CHECK(publishers[e.routing_key] == with_listings);
         else

@@ -88,7 +88,7 @@ def add_box_office(world, admin, giver):
 
 @pytest.mark.timeout(4000)
 def test_every_page_is_accessible_and_fits_the_screen(world):
-    behind = [daemon for daemon in services.daemons() if "INNER_PORT" in services.settings(daemon)]
+    behind = [daemon for daemon in services.daemons() if "INTERNAL_PORT" in services.settings(daemon)]
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     media = Media(world)  # the pages of a live stream ask an edge for the chat
     world.start_all(

@@ -68,7 +68,7 @@ def world():
         eval_on_broker(f'rabbit_auth_backend_internal:delete_user(<<"{user}">>, <<"tests">>).')
 
 
-@pytest.mark.parametrize("daemon, awaited", [("stepik-sync", "unheard"), ("monitor", "web-gateway.feed.retry.10m")])
+@pytest.mark.parametrize("daemon, awaited", [("stepik-sync", "unrouted"), ("monitor", "web-gateway.event-log.retry.10m")])
 def test_daemon_has_a_permission_on_all_that_it_inspects(world, daemon, awaited):
     with recording_proxy(world) as proxy:
         url = url_of(world, daemon, proxy.server_address[1])
@@ -91,14 +91,14 @@ def test_permission_to_inspect_allows_nothing_else(world):
             with pytest.raises(pika.exceptions.ChannelClosedByBroker, match="ACCESS_REFUSED"):
                 getattr(channel, method)(*args)
 
-    for queue in f"{prefix}.boomstream-grant.passes", f"{prefix}.unheard", f"{prefix}.events-missed":
+    for queue in f"{prefix}.boomstream-grant.passes", f"{prefix}.unrouted", f"{prefix}.events-missed":
         for method in "basic_get", "queue_purge", "queue_delete":
             assert_refused(method, queue)
         assert_refused("basic_publish", "", queue, b"forged")
-        for exchange in "events", "listeners", "unheard", "monitor.copies":
+        for exchange in "events", "listeners", "unrouted", "monitor.copies":
             for method in "queue_bind", "queue_unbind":
                 assert_refused(method, queue, f"{prefix}.{exchange}", "key")
-    for exchange in "events", "listeners", "unheard", "boomstream-grant.copies":
+    for exchange in "events", "listeners", "unrouted", "boomstream-grant.copies":
         assert_refused("exchange_bind", f"{prefix}.{exchange}", f"{prefix}.monitor.copies", "key")
         for key in "", "lesson_passed.v1":
             assert_refused("basic_publish", f"{prefix}.{exchange}", key, b"forged")

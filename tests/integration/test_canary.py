@@ -28,7 +28,7 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
         return None if not reported else [piece for piece, is_broken in reported.items() if is_broken]
 
     def canary_succeeds():
-        good = world.metric("monitor", "coursegate_canary_good_timestamp_seconds")
+        good = world.metric("monitor", "coursegate_canary_last_success_timestamp_seconds")
         return failing_steps() == [] and good > started_at
 
     started_at = time.time()

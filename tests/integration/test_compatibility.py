@@ -19,7 +19,7 @@ COPIED = (
     "services/*/migrations/*/*",
 )
 API = "services/guest-list/openapi.yaml"
-EVENT = "services/billing/events/refund_made.v1.schema.json"
+EVENT = "services/billing/events/refund_succeeded.v1.schema.json"
 MIGRATIONS = "services/guest-list/migrations/guests"
 SIGNATURES = "tests/contract/sql-signatures.txt"
 SLICE = "services/box-office/slice.json"
@@ -80,10 +80,10 @@ def test_each_incompatible_change_is_named(tree):
         (SLICE, '"view": "tickets.v_streams"', '"view": "tickets.v_live"', "point tickets.v_streams was removed"),
         (SLICE, '"schemas": [', '"schemas": ["seats", ', "the first schema of box-office was changed"),
         ("services/billing/events/order_paid.v1.schema.json", "", None, "order_paid.v1.schema.json was removed"),
-        (EVENT, '"required": ["refund_id", ', '"required": [', "refund_made.v1: `required`"),
-        (EVENT, '"currency": {', '"unit": {', "refund_made.v1.currency was removed"),
-        (EVENT, '"type": "integer"', '"type": "string"', "refund_made.v1.number: `type`"),
-        (EVENT, '"minLength": 1', '"minLength": 0', "refund_made.v1.title: `minLength`"),
+        (EVENT, '"required": ["refund_id", ', '"required": [', "refund_succeeded.v1: `required`"),
+        (EVENT, '"currency": {', '"unit": {', "refund_succeeded.v1.currency was removed"),
+        (EVENT, '"type": "integer"', '"type": "string"', "refund_succeeded.v1.number: `type`"),
+        (EVENT, '"minLength": 1', '"minLength": 0', "refund_succeeded.v1.title: `minLength`"),
         ("proto-schemas/events/undo_requested.v1.schema.json", '"revoke"]', '"revoke", "skip"]', "`enum`"),
         (API, "  /v1/guest-links:", "  /v1/links:", "GET /v1/guest-links was removed"),
         (API, "operationId: listGuests", "operationId: getGuests", "GET /v1/guests: `operationId`"),

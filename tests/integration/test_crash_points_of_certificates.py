@@ -43,7 +43,7 @@ class CertificateCrashRun(CrashRun):
 
     def notification_count(self):
         return self.world.sql(
-            "select count(*) from accounts.v_feed where event ->> 'type' = 'notice_wanted'"
+            "select count(*) from accounts.v_feed where event ->> 'type' = 'notification_requested'"
             " and event #>> '{data,fact}' like 'certificate/%%/ready'"
         )[0][0]
 

@@ -25,7 +25,7 @@ STUDENTS = 150  # more than one system has crash points
 class SubscriptionCrashRun(CrashRun):
     def run(self, shares):
         with self.world as world:
-            world.extra_env["boomstream-grant"] = {"BOOMSTREAM_MOVES_AT_ONCE": "0"}
+            world.extra_env["boomstream-grant"] = {"BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS": "0"}
             world.start_all()
             self.lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:2]
             self.prepare()

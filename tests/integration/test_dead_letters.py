@@ -15,7 +15,7 @@ HEADERS = {
     "x-reason": "retry limit reached (8): the disk was full",
     "x-last-error": "the disk was full",
     "x-attempts": "8",
-    "x-handler": "web_gateway.on_audit_noted",
+    "x-handler": "web_gateway.on_audit_entry_created",
     "x-first-failed-at": "2026-01-02T03:04:05.000000Z",
 }
 
@@ -27,9 +27,9 @@ def publish_dead_letters(world, queue, first, last):
             "specversion": "1.0",
             "id": "00000000-0000-7000-8000-0000@N@",
             "source": "/guest-list",
-            "type": "audit_noted",
+            "type": "audit_entry_created",
             "time": "2026-01-02T03:04:05Z",
-            "dataschema": "urn:coursegate:event:audit_noted:v1",
+            "dataschema": "urn:coursegate:event:audit_entry_created:v1",
             "datacontenttype": "application/json",
             "data": {"who": "test", "what": "guest.note", "target": "test/@N@", "done_at": "2026-01-02T03:04:05Z"},
         }
@@ -40,7 +40,7 @@ def publish_dead_letters(world, queue, first, last):
         ' iolist_to_binary(io_lib:format("~8..0B", [I])), '
         f'rabbit_basic:publish(X, <<"{world.prefix}.{queue}">>,'
         f' [{{message_id, <<"00000000-0000-7000-8000-0000", N/binary>>}}, '
-        f'{{type, <<"audit_noted">>}}, {{headers, [{headers}]}}], binary:replace(<<"{event}">>, <<"@N@">>, N,'
+        f'{{type, <<"audit_entry_created">>}}, {{headers, [{headers}]}}], binary:replace(<<"{event}">>, <<"@N@">>, N,'
         " [global])) end, "
         f"lists:seq({first}, {last}))."
     )

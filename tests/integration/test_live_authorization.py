@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeo
 
 VIEWERS = int(os.environ.get("VIEWERS", 200))
 SECONDS = int(os.environ.get("WATCHED_SECONDS", 45))
-QUESTIONS = "coursegate_gate_questions_total"
+QUESTIONS = "coursegate_playback_authorizations_total"
 
 
 def order_of(world, person):
@@ -191,7 +191,7 @@ def school():
 def second_gate_port(school):
     port = free_port()
     school.world.start(
-        "stage", "stage-2", **{**school.world.started["stage"][1], "GATE_PORT": str(port), "MEDIA_DIR": ""}
+        "stage", "stage-2", **{**school.world.started["stage"][1], "MEDIA_CALLBACK_PORT": str(port), "MEDIA_DIR": ""}
     )
     return port
 

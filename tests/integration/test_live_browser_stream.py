@@ -30,7 +30,7 @@ GOALS = {
 def test_browser_stream_recovers_from_interruptions():
     with World("live_film") as world:
         school = live_school(world, stage={"MEDIA_DIR": ""})
-        world.start("stage", "feeder", **{**school.media.for_stage, "GATE_PORT": str(free_port())})
+        world.start("stage", "feeder", **{**school.media.for_stage, "MEDIA_CALLBACK_PORT": str(free_port())})
         show, viewer = add_live_show(school), box_office.add_person(school)
         box_office.buy(school, viewer, show)
         with concurrent.futures.ThreadPoolExecutor() as pool:

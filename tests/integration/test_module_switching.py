@@ -58,7 +58,7 @@ class Operator:
             where relnamespace::regnamespace::text !~ '^(pg_|information_schema)' order by 1"""
         names = f"[binary_to_atom(element(4, amqqueue:get_name(Q))) || Q <- {queues_of(self.world.prefix)}]."
         queues = sorted(re.findall(rf"{self.world.prefix}\.([\w.-]+)", eval_on_broker(names)))
-        assert "web-gateway.feed" in queues
+        assert "web-gateway.event-log" in queues
         # A killed check of the broker's limits leaves empty queues, which expire after two minutes.
         queues = [name for name in queues if not name.startswith("capacity-")]
         return self.settings().get("MODULES", ""), self.world.sql(relations), queues

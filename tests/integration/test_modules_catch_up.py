@@ -52,7 +52,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         points = "select count(*), count(distinct points) from rewards.standings where points > 0"
         eventually(60, "both have the same points", lambda: sql(points) == [(2, 1)])
         notified = (
-            "select event->'data'->>'user_id' from accounts.feed where type = 'notice_wanted' and seq > %s"
+            "select event->'data'->>'user_id' from accounts.feed where type = 'notification_requested' and seq > %s"
             " and event->>'source' ~ %s"
         )
         by_modules = (notified, last_old_event, "|".join(slices.MODULES))

@@ -15,7 +15,7 @@ from support.world import ROOT, services
 KEEPER = "keep-queues"
 DAEMONS = (*services.daemons(), KEEPER)
 # Without a daemon's name these are the operator's.
-OWN = ("DATABASE_URL", "AMQP_URL", "GATEWAY_TOKEN", "INNER_PORT", "ADMIN_PORT")
+OWN = ("DATABASE_URL", "AMQP_URL", "GATEWAY_TOKEN", "INTERNAL_PORT", "ADMIN_PORT")
 BOTS = {"TELEGRAM_BOTS": "dev"}  # makes two daemons read more settings
 
 
@@ -62,7 +62,7 @@ def check_daemon_settings(daemon, names, part, values):
             assert daemon == "web-gateway", f"{daemon} reads {name}"
             listed = set(re.findall(r"<(\w+)>", part.pop(name, "")))
             assert listed and all(
-                one.startswith(("GATEWAY_TOKEN_", "INNER_PORT_")) for one in listed
+                one.startswith(("GATEWAY_TOKEN_", "INTERNAL_PORT_")) for one in listed
             ), f"{name} is made of {listed}"
         else:
             found = part.pop(name, None)

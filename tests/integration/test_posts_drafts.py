@@ -21,7 +21,7 @@ def test_hostile_drafts_publish_no_wrong_fact():
     with World("posts_drafts") as world:
         school = posting_school(
             world,
-            publisher={"MODEL_TOKENS_A_DAY": "1000000000"},
+            publisher={"MODEL_MAX_TOKENS_PER_DAY": "1000000000"},
             telegram_bot={"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "0", "TELEGRAM_GROUP_MESSAGES_PER_MINUTE": "0"},
         )
         set_limits(school, 0, 0)

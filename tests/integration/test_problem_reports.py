@@ -335,7 +335,7 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
 def fault_metrics(world):
     metrics = call(f"http://127.0.0.1:{world.admin_ports['monitor']}", "GET", "/metrics")[1]
     return {
-        kind: float(count) for kind, count in re.findall(r'^coursegate_faults\{kind="(\w+)"\} (\S+)$', metrics, re.M)
+        kind: float(count) for kind, count in re.findall(r'^coursegate_problems\{kind="(\w+)"\} (\S+)$', metrics, re.M)
     }
 
 

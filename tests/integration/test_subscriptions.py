@@ -27,7 +27,7 @@ DELAY_SECONDS = 20  # of a response; the daemon is killed before it comes
 @pytest.fixture
 def lessons(world):
     """Four lessons of a running system. They have no video yet. Moves begin with boomstream-grant's next start."""
-    world.start_all(boomstream_grant={"BOOMSTREAM_MOVES_AT_ONCE": "0"})
+    world.start_all(boomstream_grant={"BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS": "0"})
     yield [lesson for lesson, steps in world.connect_course() if steps > 0][:4]
     world.assert_no_dead_letters()
     world.assert_no_crashes()

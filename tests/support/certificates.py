@@ -166,7 +166,7 @@ class Graduation:
         eventually(
             30,
             "each certificate is announced once",
-            lambda: (self.count_events("certificate_issued"), self.count_events("certificate_withdrawn"))
+            lambda: (self.count_events("certificate_issued"), self.count_events("certificate_revoked"))
             == ((3 * count,) * 2, (count,) * 2),
         )
         return f"{count} each of {', '.join(VERDICTS)} credentials are classified correctly; jose and openssl accept all {len(files)} signatures"

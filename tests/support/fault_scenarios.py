@@ -272,7 +272,7 @@ def release_connections(at):
 def kill_scenario(daemon):
     return FaultScenario(
         f"{daemon} is killed and not restarted",
-        "DaemonAway",
+        "DaemonDown",
         daemon,
         20,
         lambda at: at.kill(daemon),
@@ -292,7 +292,7 @@ FAULT_SCENARIOS = [
     ),
     FaultScenario(
         "web-gateway hangs",
-        "SiteAway",
+        "SiteDown",
         "",
         20,
         lambda at: at.signal("web-gateway", signal.SIGSTOP),
@@ -316,7 +316,7 @@ FAULT_SCENARIOS = [
     ),
     FaultScenario(
         "RabbitMQ's disk is full",
-        "BrokerBlocks",
+        "BrokerBlocked",
         "",
         20,
         lambda at: at.eval_on_broker("rabbit_disk_monitor:set_disk_free_limit(1000000000000000)."),
@@ -390,7 +390,7 @@ FAULT_SCENARIOS = [
     ),
     FaultScenario(
         "Telegram answers everything with 429",
-        "BotBehind",
+        "BotLagging",
         "",
         180,
         lambda at: at.fault("telegram", "status_429"),
@@ -398,7 +398,7 @@ FAULT_SCENARIOS = [
     ),
     FaultScenario(
         "PostgreSQL's connections are used up",
-        "DatabaseFull",
+        "DatabaseConnectionsHigh",
         "",
         30,
         lambda at: at.use_up_connections(),
@@ -414,7 +414,7 @@ FAULT_SCENARIOS = [
     ),
     FaultScenario(
         "the clock is an hour ahead",
-        "ClockWrong",
+        "ClockSkew",
         "",
         20,
         lambda at: at.machine.put(seconds_ahead=HOUR),
@@ -435,7 +435,7 @@ FAULT_SCENARIOS = [
     ),
     FaultScenario(
         "the site's certificate expires in five days",
-        "CertificateEnds",
+        "TlsCertificateExpiring",
         "",
         20,
         lambda at: at.serve_certificate(5),

@@ -95,7 +95,7 @@ class TaskScenario:
             60,
             "each task was announced once",
             lambda: world.sql(
-                "select count(*), count(distinct event->'data'->>'task_id') from accounts.v_feed where event->>'type' = 'task_done'"
+                "select count(*), count(distinct event->'data'->>'task_id') from accounts.v_feed where event->>'type' = 'task_completed'"
             )
             == [(len(done),) * 2],
         )

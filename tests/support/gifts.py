@@ -5,7 +5,7 @@ from support.phone import OFFSET
 from support.world import Failed, eventually
 
 GIFT, PRICE, BALANCE = "5170145012310081615", 15, 1_000_000
-SETTINGS = {daemon: {"GIFTS_STARS_A_DAY": str(BALANCE)} for daemon in ("rewards", "telegram-bot")}
+SETTINGS = {daemon: {"GIFTS_MAX_STARS_PER_DAY": str(BALANCE)} for daemon in ("rewards", "telegram-bot")}
 OPEN = "('waiting', 'asked', 'unknown')"
 
 

@@ -98,5 +98,5 @@ class HostedSchool(World):
 
     @staticmethod
     def _new_ports(daemon):
-        names = {"ADMIN_PORT"} | {"INNER_PORT", "GATE_PORT"} & set(services.settings(daemon))
+        names = {"ADMIN_PORT"} | {"INTERNAL_PORT", "MEDIA_CALLBACK_PORT"} & set(services.settings(daemon))
         return {f"{name}_{services.env_var_name(daemon)}": str(free_port()) for name in names}

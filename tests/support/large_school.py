@@ -18,7 +18,7 @@ from support.world import COURSE, eventually, free_port
 OWNER, ADMINISTRATOR = box_office.SELLER, "administrator@example.org"
 
 # stepik-sync and boomstream-grant have no pages. They stay off, because the sandbox does not know these students.
-DAEMONS = ("web-gateway", *services.setting_by_program("INNER_PORT"))
+DAEMONS = ("web-gateway", *services.setting_by_program("INTERNAL_PORT"))
 
 
 class LargeSchool:

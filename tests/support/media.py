@@ -34,7 +34,7 @@ class Media:
         self.for_gateway = {"MEDIA_URL": self.edge_url}
         self.for_stage = {
             "MEDIA_URL": self.edge_url,
-            "GATE_PORT": str(self.gate_port),
+            "MEDIA_CALLBACK_PORT": str(self.gate_port),
             "ORIGIN_URL": self.origin_url,
             "RTMP_URL": self.rtmp_url,
             "MEDIA_DIR": str(self.folder),
@@ -51,7 +51,7 @@ class Media:
             ORIGIN_PORT=str(self.origin_port),
             RTMP_HOST="127.0.0.1",
             RTMP_PORT=str(self.rtmp_port),
-            RTMP_INNER_PORT=str(free_port()),
+            RTMP_INTERNAL_PORT=str(free_port()),
             RTMP_HEALTH_PORT=str(free_port()),
             PATH=f"{programs.program('stage').parent}:{os.environ['PATH']}",
             **settings,

@@ -20,7 +20,7 @@ def find_notifications(world, fact):
     """(reader, fact, heading) of the notifications whose fact is like `fact`, as they have reached web-gateway."""
     return world.sql(
         "select event #>> '{data,user_id}', event #>> '{data,fact}', event #>> '{data,heading}' from accounts.v_feed"
-        " where event ->> 'type' = 'notice_wanted' and event #>> '{data,fact}' like %s",
+        " where event ->> 'type' = 'notification_requested' and event #>> '{data,fact}' like %s",
         fact,
     )
 

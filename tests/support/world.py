@@ -367,10 +367,10 @@ class World:
         full["ADMIN_PORT"] = str(admin)
         if "PORT" in full:
             full["PORT"] = self.resolve_placeholder("url", daemon).rsplit(":", 1)[1]
-        if "INNER_PORT" in full:
-            full["INNER_PORT"] = self.resolve_placeholder("inner", instance).rsplit(":", 1)[1]
-        if "GATE_PORT" in full:
-            full["GATE_PORT"] = str(free_port())
+        if "INTERNAL_PORT" in full:
+            full["INTERNAL_PORT"] = self.resolve_placeholder("inner", instance).rsplit(":", 1)[1]
+        if "MEDIA_CALLBACK_PORT" in full:
+            full["MEDIA_CALLBACK_PORT"] = str(free_port())
         if daemon == "sandbox":
             full.update(telegram_contract.sandbox_settings())
         full.update(self.extra_env.get(daemon, {}))

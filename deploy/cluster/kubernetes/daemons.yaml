@@ -29,8 +29,8 @@ spec:
             - {name: BOOMSTREAM_REQUESTS_PER_SECOND, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_REQUESTS_PER_SECOND, optional: true}}}
             - {name: BOOMSTREAM_CONCURRENCY, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_CONCURRENCY, optional: true}}}
             - {name: BOOMSTREAM_DEADLINE_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_DEADLINE_SECONDS, optional: true}}}
-            - {name: BOOMSTREAM_AUDIT_BUDGET, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_AUDIT_BUDGET, optional: true}}}
-            - {name: BOOMSTREAM_MOVES_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_MOVES_AT_ONCE, optional: true}}}
+            - {name: BOOMSTREAM_AUDIT_MAX_REPAIRS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_AUDIT_MAX_REPAIRS, optional: true}}}
+            - {name: BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS, optional: true}}}
 ---
 apiVersion: v1
 kind: Service
@@ -97,11 +97,11 @@ spec:
             - {name: OUTBOUND_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_URL, optional: true}}}
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
-            - {name: INNER_PORT, value: "8094"}
+            - {name: INTERNAL_PORT, value: "8094"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
             - {name: GATEWAY_URL, value: "http://web-gateway:8080"}
-            - {name: GIFTS_STARS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_STARS_A_DAY, optional: true}}}
+            - {name: GIFTS_MAX_STARS_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_MAX_STARS_PER_DAY, optional: true}}}
             - {name: TELEGRAM_WEB_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WEB_URL, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
             - {name: UNVERIFIED_EMAILS_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: UNVERIFIED_EMAILS_PER_DAY, optional: true}}}
@@ -176,7 +176,7 @@ spec:
             - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),box-office:$(GATEWAY_TOKEN_BOX_OFFICE),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),publisher:$(GATEWAY_TOKEN_PUBLISHER),rewards:$(GATEWAY_TOKEN_REWARDS),stage:$(GATEWAY_TOKEN_STAGE),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
             - {name: DAEMON_URLS, value: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,publisher=http://publisher:8106,rewards=http://rewards:8100,stage=http://stage:8102,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
             - {name: API_REQUESTS_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: API_REQUESTS_PER_MINUTE, optional: true}}}
-            - {name: CHANGES_MB_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: CHANGES_MB_PER_DAY, optional: true}}}
+            - {name: AUDIT_LOG_MAX_MB_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: AUDIT_LOG_MAX_MB_PER_DAY, optional: true}}}
             - {name: STEPIK_COURSE_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_COURSE_ID, optional: true}}}
             - {name: STEPIK_CLIENT_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_CLIENT_ID, optional: true}}}
             - {name: STEPIK_CLIENT_SECRET, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_CLIENT_SECRET, optional: true}}}
@@ -196,7 +196,7 @@ spec:
             - {name: TELEGRAM_BOTS, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOTS, optional: true}}}
             - {name: TELEGRAM_BOT_USERNAME, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_USERNAME, optional: true}}}
             - {name: TELEGRAM_WIDGET_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WIDGET_URL, optional: true}}}
-            - {name: SIGN_IN_WAYS_OFF, valueFrom: {secretKeyRef: {name: coursegate, key: SIGN_IN_WAYS_OFF, optional: true}}}
+            - {name: DISABLED_SIGN_IN_METHODS, valueFrom: {secretKeyRef: {name: coursegate, key: DISABLED_SIGN_IN_METHODS, optional: true}}}
             - {name: SMTP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_URL, optional: true}}}
 ---
 apiVersion: v1

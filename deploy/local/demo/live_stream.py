@@ -39,7 +39,7 @@ class Media:
                 "ADMIN_PORT": str(self.origin_port),
                 "RTMP_HOST": "127.0.0.1",
                 "RTMP_PORT": str(self.rtmp_port),
-                "RTMP_INNER_PORT": str(self.rtmp_inner_port),
+                "RTMP_INTERNAL_PORT": str(self.rtmp_inner_port),
                 "RTMP_HEALTH_PORT": str(self.rtmp_health_port),
             },
             "edge": {

@@ -69,7 +69,7 @@ class System:
             if self.ports[program] != wanted:
                 print_line(f"port {wanted} ({program}) is in use; using {self.ports[program]} instead")
         self.inner_ports = {
-            program: reserve_port(int(wanted)) for program, wanted in services.setting_by_program("INNER_PORT").items()
+            program: reserve_port(int(wanted)) for program, wanted in services.setting_by_program("INTERNAL_PORT").items()
         }
         self.media = Media(folder, self.secret("MEDIA_TOKEN"))
         self.daemons = []
@@ -184,8 +184,8 @@ class System:
                 own.update(HOST="127.0.0.1", ADMIN_PORT=str(reserve_port(port)), MODULES=",".join(self.modules))
                 for setting, ports in (
                     ("PORT", self.ports),
-                    ("INNER_PORT", self.inner_ports),
-                    ("GATE_PORT", {"stage": self.media.gate_port}),
+                    ("INTERNAL_PORT", self.inner_ports),
+                    ("MEDIA_CALLBACK_PORT", {"stage": self.media.gate_port}),
                 ):
                     if program in ports:
                         own[setting] = str(ports[program] if count == 1 else reserve_port(10000))

@@ -20,7 +20,7 @@ constexpr std::size_t max_in_flight = 500;
 constexpr std::size_t ack_batch_size = 200;                // acks per batch
 constexpr std::size_t max_scan_messages = 65'535;          // the protocol has no larger prefetch
 constexpr std::chrono::seconds other_consumer_timeout{20}; // how long to wait for other readers of this queue
-// After this long without a delivery, the expected messages were removed: `unheard` has a length limit.
+// After this long without a delivery, the expected messages were removed: `unrouted` has a length limit.
 constexpr std::chrono::seconds delivery_timeout{5};
 constexpr int no_such_exchange = 404;
 

@@ -1,4 +1,4 @@
-// Declares the queues that are scanned (queue_scan.hpp) and have no dead-letter route: `.dead` and `unheard`.
+// Declares the queues that are scanned (queue_scan.hpp) and have no dead-letter route: `.dead` and `unrouted`.
 // Each scan counts as a delivery, and RabbitMQ 4 drops a message after 20 unless its queue has another limit.
 #pragma once
 

@@ -144,19 +144,19 @@ void bind_all(connection& c, const settings& s, const topology& t)
 void declare_all(connection& c, const settings& s, const topology& t)
 {
     check_topology(t);
-    const auto unheard = unrouted_exchange(s.prefix);
-    c.declare_exchange(unheard, "topic", {});
+    const auto unrouted = unrouted_exchange(s.prefix);
+    c.declare_exchange(unrouted, "topic", {});
     const auto* const any_event = "*.*"; // an unroutable probe is returned to its sender
     const arguments bounded{{"x-max-length", max_unrouted_events}, {"x-overflow", "drop-head"}};
-    declare_scanned_queue(c, s, {unheard, unheard, any_event, bounded});
+    declare_scanned_queue(c, s, {unrouted, unrouted, any_event, bounded});
     // A quorum queue, because a classic queue would vanish with its node and every publisher checks this
     // queue.
     auto a = quorum_arguments();
     a.emplace_back("x-message-ttl", std::int64_t{std::chrono::milliseconds(missed_marker_ttl).count()});
     c.declare_queue(missed_marker_queue(s.prefix), a);
-    c.bind(unheard, unheard, any_event);
-    c.declare_exchange(listeners_exchange(s.prefix), "headers", {{"alternate-exchange", unheard}});
-    c.declare_exchange(events_exchange(s.prefix), "topic", {{"alternate-exchange", unheard}});
+    c.bind(unrouted, unrouted, any_event);
+    c.declare_exchange(listeners_exchange(s.prefix), "headers", {{"alternate-exchange", unrouted}});
+    c.declare_exchange(events_exchange(s.prefix), "topic", {{"alternate-exchange", unrouted}});
     for (const auto& q : t.queues)
         declare_queue(c, s, q);
     bind_all(c, s, t);
@@ -169,7 +169,7 @@ void declare_topology(const settings& s, const topology& t)
     patient.connect_timeout = first_declare_timeout;
     auto c = connect_to_any(patient, "topology");
     // Deleting this exchange also removes the bindings of earlier versions, which AMQP can't list.
-    // Meanwhile events wait in their outbox or in the `unheard` queue.
+    // Meanwhile events wait in their outbox or in the `unrouted` queue.
     // Never delete an exchange that has topic permissions: RabbitMQ 4.2 deletes them with it, and closes the
     // connection with INTERNAL_ERROR if only they exist.
     c->delete_exchange(listeners_exchange(s.prefix));

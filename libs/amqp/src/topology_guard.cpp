@@ -59,7 +59,7 @@ struct topology_guard::impl
     std::unique_ptr<connection> link;
     inspector messages;
     std::set<std::string> unconsumed; // queues that had messages and no consumer at the last check
-    std::uint64_t left = 0; // events left in the `unheard` queue because no queue subscribes to them
+    std::uint64_t left = 0; // events left in the `unrouted` queue because no queue subscribes to them
 };
 
 topology_guard::topology_guard(settings s, topology t)

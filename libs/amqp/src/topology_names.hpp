@@ -15,7 +15,7 @@ inline std::string events_exchange(const std::string& prefix)
 }
 inline std::string unrouted_exchange(const std::string& prefix)
 {
-    return prefix + ".unheard";
+    return prefix + ".unrouted";
 } // and its queue
 // After events have bypassed a queue that had lost its bindings, a marker message stays in this queue for a
 // while. The marker makes publishers resend their recent events.

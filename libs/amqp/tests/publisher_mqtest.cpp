@@ -42,7 +42,7 @@ TEST_CASE("many messages in one call, more than one window: each has its outcome
     CHECK(testkit::eventually(30s, [&] { return f.depth(f.name()) == count; }));
 }
 
-TEST_CASE("an event without subscribers counts as sent and is kept in the unheard queue")
+TEST_CASE("an event without subscribers counts as sent and is kept in the unrouted queue")
 {
     fixture f;
     f.run([&]() -> async::task<void> {
@@ -51,7 +51,7 @@ TEST_CASE("an event without subscribers counts as sent and is kept in the unhear
         co_await f.publish(one);
     });
     CHECK(f.depth(f.name()) == 0);
-    CHECK(f.inspect().drain(f.broker.prefix() + ".unheard", 10).size() == 1);
+    CHECK(f.inspect().drain(f.broker.prefix() + ".unrouted", 10).size() == 1);
 }
 
 TEST_CASE("a copy for a queue that is not there is rejected; the messages around it are confirmed")

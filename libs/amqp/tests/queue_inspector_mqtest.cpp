@@ -172,7 +172,7 @@ TEST_CASE("the topology can be declared any number of times, and removed")
     CHECK(f.inspect().queue_depth(f.name() + ".retry.10m").has_value());
     delete_topology(f.settings, f.wanted);
     CHECK_FALSE(f.inspect().queue_depth(f.name()).has_value());
-    CHECK_FALSE(f.inspect().queue_depth(f.broker.prefix() + ".unheard").has_value());
+    CHECK_FALSE(f.inspect().queue_depth(f.broker.prefix() + ".unrouted").has_value());
 }
 
 TEST_CASE("an inspector without a broker throws dependency_down")

@@ -119,10 +119,10 @@ TEST_CASE("the sender of an event is the one that the broker verified, whatever 
     CHECK(amqp::original_publisher(forged) == login);
     CHECK(amqp::original_publisher(as_received(
               amqp::retry_copy(forged, "p.q", 1s, 1, make_failure("x")), "web-gateway")) == login);
-    auto was_unheard = as_received(amqp::redrive_copy(forged, ""), "admin");
-    was_unheard.exchange = "p.listeners";
-    CHECK(amqp::original_publisher(was_unheard) == login);
-    CHECK(amqp::original_publisher(as_received(amqp::redrive_copy(was_unheard, "p.q"), "web-gateway")) ==
+    auto was_unrouted = as_received(amqp::redrive_copy(forged, ""), "admin");
+    was_unrouted.exchange = "p.listeners";
+    CHECK(amqp::original_publisher(was_unrouted) == login);
+    CHECK(amqp::original_publisher(as_received(amqp::redrive_copy(was_unrouted, "p.q"), "web-gateway")) ==
           login);
     CHECK_FALSE(amqp::original_publisher(lesson_passed_message()).has_value()); // manually
 }

@@ -45,7 +45,7 @@ void redeclare_quorum_queue(fixture& f, const std::string& queue, arguments a = 
 TEST_CASE("more scans than RabbitMQ 4's default delivery limit lose nothing", "[scans]")
 {
     fixture f;
-    for (const auto& queue : {f.dead_queue_name(), f.name("unheard")}) {
+    for (const auto& queue : {f.dead_queue_name(), f.name("unrouted")}) {
         send_lettered(f, "", queue, "abc");
         for (int scan = 0; scan < 23; ++scan)
             REQUIRE(letters_in(f, queue) == "abc");
@@ -78,9 +78,9 @@ TEST_CASE(
 TEST_CASE("unrouted events keep their routing key and publisher when their queue is replaced", "[scans]")
 {
     fixture f;
-    const auto unheard = f.name("unheard");
-    redeclare_quorum_queue(f, unheard, {{"x-max-length", std::int64_t{10'000}}, {"x-overflow", "drop-head"}});
-    connect_to_any(f.settings, "test")->bind(unheard, unheard, "*.*");
+    const auto unrouted = f.name("unrouted");
+    redeclare_quorum_queue(f, unrouted, {{"x-max-length", std::int64_t{10'000}}, {"x-overflow", "drop-head"}});
+    connect_to_any(f.settings, "test")->bind(unrouted, unrouted, "*.*");
     send_lettered(f, f.name("events"), "wanted.v1", "a");
     send_lettered(f, f.name("events"), "unwanted.v1", "b");
 
@@ -89,7 +89,7 @@ TEST_CASE("unrouted events keep their routing key and publisher when their queue
 
     CHECK(f.inspect().republish_unrouted({"wanted.v1"}, 10) == 1);
     CHECK(f.inspect().drain(f.name(), 10).at(0).header("x-origin-user") == f.settings.addresses[0].user);
-    CHECK(letters_in(f, unheard) == "b");
+    CHECK(letters_in(f, unrouted) == "b");
 }
 
 TEST_CASE("an interrupted replacement is finished by the next declaration", "[scans]")

@@ -48,13 +48,13 @@ TEST_CASE("an unrouted event is republished once, and one without subscribers st
         strange[0].routing_key = "lesson_passed.v9";
         co_await f.publish(strange);
     });
-    const auto unheard = f.broker.prefix() + ".unheard";
-    CHECK(testkit::eventually(30s, [&] { return f.depth(unheard) == 4; }));
+    const auto unrouted = f.broker.prefix() + ".unrouted";
+    CHECK(testkit::eventually(30s, [&] { return f.depth(unrouted) == 4; }));
     care.restore();
     CHECK(care.find_missing().empty());
     CHECK(care.republish_unrouted() == 3);
     CHECK(f.count_waiting() == 3);
-    CHECK(testkit::eventually(10s, [&] { return f.depth(unheard) == 1; }));
+    CHECK(testkit::eventually(10s, [&] { return f.depth(unrouted) == 1; }));
     CHECK(care.republish_unrouted() == 0);
 }
 

@@ -220,7 +220,7 @@ std::vector<std::string> queues_for_stage(stage s)
     case stage::being_decided:
         return {"boomstream-grant.passes", "boomstream-grant.changes"};
     case stage::revoked:
-        return {"boomstream-grant.orders"};
+        return {"boomstream-grant.requests"};
     default:
         return {};
     }

@@ -5,7 +5,7 @@
 namespace coursegate::events {
 namespace {
 
-constexpr base::encryption_context attachment_context{"notice_wanted", "attachments", "content"};
+constexpr base::encryption_context attachment_context{"notification_requested", "attachments", "content"};
 
 } // namespace
 

@@ -83,7 +83,7 @@ bool charge_next_email(db::transaction& tx, int daily_budget)
 metrics::counter& held_emails_counter()
 {
     return metrics::get_counter(
-        "coursegate_letters_held_total", "Emails that had to wait for the budget of unverified addresses");
+        "coursegate_emails_deferred_total", "Emails that had to wait for the budget of unverified addresses");
 }
 
 } // namespace coursegate::mail

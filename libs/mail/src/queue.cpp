@@ -103,7 +103,7 @@ std::optional<email_message> compose_email(
 
 metrics::counter& tries_counter(outcome how)
 {
-    return metrics::get_counter("coursegate_letters_total",
+    return metrics::get_counter("coursegate_emails_total",
         "Attempts to send an email to the SMTP server, by outcome",
         {{"outcome", std::string(to_string(how))}});
 }

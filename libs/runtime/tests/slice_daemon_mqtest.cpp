@@ -69,7 +69,7 @@ TEST_CASE("a daemon's events go by its outbox to its handler, and it stops in th
     runtime::slice_daemon daemon{s};
     part work{"work", journal, daemon.database()};
     part listener{"listener", journal, daemon.database()};
-    daemon.subscriptions().on_any("web-gateway.feed", "test.on_event",
+    daemon.subscriptions().on_any("web-gateway.event-log", "test.on_event",
         [&](events::message_context& context) -> async::task<events::verdict> {
             journal.push_back("heard: " + context.envelope.subject);
             if (context.envelope.subject == "listener starts")

@@ -1,6 +1,6 @@
 #include "coursegate/site/audit.hpp"
 
-#include "coursegate/events/audit_noted.hpp"
+#include "coursegate/events/audit_entry_created.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/slices/slices.hpp"
 
@@ -31,7 +31,7 @@ void write_audit(db::transaction& tx, std::string_view service, const actor& by,
     if (const auto& slice = slices::find(std::string(service)); !slice.may_audit(what))
         throw std::logic_error(
             "`audits` of services/" + slice.service + "/slice.json is missing " + std::string(what));
-    events::audit_noted e;
+    events::audit_entry_created e;
     e.who = by.who;
     e.on_behalf_of = by.on_behalf_of;
     e.what = what;

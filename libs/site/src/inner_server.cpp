@@ -147,7 +147,7 @@ http::server_settings server_settings_for(const inner_settings& s)
     http::server_settings out;
     out.host = s.host;
     out.port = s.port;
-    out.set_by = "HOST, INNER_PORT";
+    out.set_by = "HOST, INTERNAL_PORT";
     out.metrics_name = "inner";
     out.header_limit = 32 * 1024; // the browser's headers plus the gateway's caller header
     out.security_headers = false; // the gateway adds them
@@ -166,7 +166,7 @@ inner_settings read_inner_settings(runtime::environment& env)
 {
     inner_settings out;
     out.port = static_cast<int>(
-        env.integer("INNER_PORT", "port for page and API requests forwarded by web-gateway", 0, 65'535, 0));
+        env.integer("INTERNAL_PORT", "port for page and API requests forwarded by web-gateway", 0, 65'535, 0));
     out.token = env.secret("GATEWAY_TOKEN", "token that this daemon shares with web-gateway");
     return out;
 }

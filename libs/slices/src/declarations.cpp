@@ -87,7 +87,7 @@ void add_migrations(slice& s, const migration_folder& folder)
 }
 
 // The core may still publish work for a disabled module, such as a payment. The binding "*" must not match it:
-// unbound, it waits in the queue `unheard` until the module is enabled.
+// unbound, it waits in the queue `unrouted` until the module is enabled.
 void unbind_work_of(const slice& disabled, std::vector<slice>& others)
 {
     for (auto& s : others)

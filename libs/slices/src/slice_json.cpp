@@ -405,8 +405,8 @@ void read_integrations(const object_reader& m, const module_set* modules, slice&
 void read_audits(const object_reader& m, slice& out)
 {
     out.audits = m.texts("audits", action_form);
-    if (out.audits.empty() == has(out.publishes, "audit_noted.v1"))
-        m.throw_invalid("audits", "must be set if and only if the slice publishes 'audit_noted.v1'");
+    if (out.audits.empty() == has(out.publishes, "audit_entry_created.v1"))
+        m.throw_invalid("audits", "must be set if and only if the slice publishes 'audit_entry_created.v1'");
     m.for_each_key("audit_labels", table_form, [&](const object_reader& labels, const char* action) {
         out.audit_labels.emplace(action, labels.text(action, title_form));
     });

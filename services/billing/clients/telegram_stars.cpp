@@ -87,7 +87,7 @@ async::task<payment_response> stars::create_payment(const provider_account& a, c
         is_wanted = true;
         co_await async::sleep_for(pause);
     }
-    const payment_response as_before; // stars_answered triggers the next read
+    const payment_response as_before; // stars_request_completed triggers the next read
     co_return as_before;
 }
 

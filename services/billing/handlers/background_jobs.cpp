@@ -48,7 +48,7 @@ async::task<void> process_all_waitlists(db::pool& db)
 async::task<void> run_ledger_check(db::pool& db)
 {
     static auto& shown = metrics::get_gauge(
-        "coursegate_ledger_faults", "Orders whose payments, refunds and ledger entries do not balance");
+        "coursegate_ledger_errors", "Orders whose payments, refunds and ledger entries do not balance");
     const auto imbalances = co_await db.transact(check_ledger_balances);
     if (imbalances > shown.value())
         log::error("ledger_faults", {{"orders", imbalances}});
@@ -57,7 +57,7 @@ async::task<void> run_ledger_check(db::pool& db)
 
 async::task<void> update_unsettled_metrics(db::pool& db)
 {
-    const std::string name = "coursegate_unsettled_seconds";
+    const std::string name = "coursegate_oldest_pending_payment_seconds";
     const std::string help = "Age of the oldest payment or refund awaiting a provider response";
     static auto& payments = metrics::get_gauge(name, help, {{"what", "payments"}});
     static auto& refunds = metrics::get_gauge(name, help, {{"what", "refunds"}});

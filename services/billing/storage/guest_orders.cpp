@@ -4,7 +4,7 @@
 #include "storage/orders.hpp"
 #include "storage/products.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -35,7 +35,7 @@ void notify_guest_order_failed(db::transaction& tx, const events::free_order_req
 {
     using texts::say;
     const auto p = find_product(tx, e.product_id);
-    events::notice_wanted n(events::sender::school(), e.staff_id,
+    events::notification_requested n(events::sender::school(), e.staff_id,
         "order/" + base::to_string(e.order_id) + "/not-given", say("A guest did not get a ticket"),
         say("“{title}” could not be given to your guest. Check that seats are left, and add the guest again."),
         {{"title", p ? p->title : base::to_string(e.product_id)}});

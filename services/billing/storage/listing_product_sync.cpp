@@ -2,7 +2,7 @@
 
 #include "storage/order_sql_helpers.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -113,7 +113,7 @@ bool revoke_ineligible_order(db::transaction& tx)
     revoke_order_access(tx, order_id);
     const auto from =
         events::sender::course_update(db::get<std::int64_t>(r, "course_id"), db::get<bool>(r, "has_asked"));
-    events::notice_wanted n(from, db::get<base::uuid>(r, "user_id"),
+    events::notification_requested n(from, db::get<base::uuid>(r, "user_id"),
         "order/" + base::to_string(order_id) + "/lapsed", say("Your free seat at “{title}” was released"),
         say("It was included in a season pass or course that no longer covers the event date. Your "
             "ticket is no longer valid."),

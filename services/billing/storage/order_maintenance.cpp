@@ -6,7 +6,7 @@
 #include "storage/subscriptions.hpp"
 #include "storage/waitlist.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -88,7 +88,7 @@ constexpr db::statement delete_old{"billing.purge_orders", R"(
 events::envelope renewal_reminder_notification(
     const order& o, bool is_on_sale, std::optional<std::int64_t> course_id)
 {
-    events::notice_wanted n(events::sender::course_if(o.is_given, course_id), o.user_id,
+    events::notification_requested n(events::sender::course_if(o.is_given, course_id), o.user_id,
         "order/" + base::to_string(o.order_id) + "/ends", say("Your access to “{title}” expires soon"),
         is_on_sale ? say("You have access until {ends}. If you renew now, you keep your remaining days.")
                    : say("You have access until {ends}."),

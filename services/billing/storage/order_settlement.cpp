@@ -2,7 +2,7 @@
 #include "domain/quantity_proration.hpp"
 #include "domain/settlement_decision.hpp"
 #include "events/order_paid.hpp"
-#include "events/refund_made.hpp"
+#include "events/refund_succeeded.hpp"
 #include "storage/entitlements.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_sql_helpers.hpp"
@@ -13,7 +13,7 @@
 #include "storage/seat_inventory.hpp"
 #include "storage/subscriptions.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
@@ -97,7 +97,7 @@ constexpr db::statement delete_entitlements{"billing.end_rights", R"(
     with ended as (delete from billing.entitlements where order_id = $1 returning course_id)
     select course_id from ended union select course_id from billing.v_bought_goods where order_id = $1)"};
 
-constexpr db::statement select_refund_made{"billing.refund_made", R"(
+constexpr db::statement select_refund_succeeded{"billing.refund_succeeded", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id), r.amount, r.decided_by,
       (select min((c ->> 'course_id')::bigint) from jsonb_array_elements(o.contents) c) as course_id
     from billing.refunds r join billing.payments p using (payment_id) join billing.orders o using (order_id) where refund_id = $1)"};
@@ -114,12 +114,12 @@ std::string format_amount_for_buyer(db::transaction& tx, const order& o, std::in
     return format_money_for_user(tx, o.user_id, {parts, o.total.currency});
 }
 
-events::notice_wanted order_notification(events::sender from, const order& o, const std::string& what,
+events::notification_requested order_notification(events::sender from, const order& o, const std::string& what,
     std::string_view heading, std::string_view text, std::map<std::string, std::string> values)
 {
     values.emplace("title", title_with_quantity(o.title, o.quantity));
     const auto id = base::to_string(o.order_id);
-    events::notice_wanted n(from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
+    events::notification_requested n(from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
     n.topic = events::topics::purchases;
     n.set_link("/purchases/" + id, say("View purchase"));
     return n;
@@ -149,7 +149,7 @@ std::string_view purchase_notification_text(const order& o)
 }
 
 // `renewing`: the subscription that this order has begun or renewed.
-events::notice_wanted purchase_notification(
+events::notification_requested purchase_notification(
     db::transaction& tx, const order& o, std::int64_t course_id, const std::optional<subscription>& renewing)
 {
     static const texts::catalogue all;
@@ -177,7 +177,7 @@ events::notice_wanted purchase_notification(
 }
 
 // A custom amount grants no access, so it has its own notification.
-events::notice_wanted custom_amount_notification(db::transaction& tx, const order& o, std::int64_t course_id)
+events::notification_requested custom_amount_notification(db::transaction& tx, const order& o, std::int64_t course_id)
 {
     auto n =
         order_notification(events::sender::course_if(o.is_given, course_id), o, "paid", say("Thank you!"),
@@ -341,7 +341,7 @@ void cancel_waitlist_offer(db::transaction& tx, const base::uuid& order_id)
 
 void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, const events::cause& because)
 {
-    const auto r = tx.exec(select_refund_made, refund_id)[0];
+    const auto r = tx.exec(select_refund_succeeded, refund_id)[0];
     const auto o = read_order(r);
     const money amount{db::get<std::int64_t>(r, "amount"), o.total.currency};
     outbox::add(tx, service,
@@ -352,7 +352,7 @@ void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, c
         because);
     if (db::get<std::string>(r, "decided_by") == service)
         return;
-    refund_made e;
+    refund_succeeded e;
     e.refund_id = refund_id;
     e.order_id = o.order_id;
     e.number = o.number;

@@ -151,7 +151,7 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
 // takes.
 void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
 
-// The buyer has received a refund: notifies the buyer, and publishes refund_made unless the refund was
+// The buyer has received a refund: notifies the buyer, and publishes refund_succeeded unless the refund was
 // automatic.
 void notify_refund_completed(
     db::transaction& tx, const base::uuid& refund_id, const events::cause& because = {});

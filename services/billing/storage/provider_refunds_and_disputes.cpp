@@ -56,7 +56,7 @@ constexpr db::statement link_manual_refund{"billing.link_manual_refund",
 constexpr db::statement reduce_stuck{
     "billing.reduce_stuck_refund", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
 
-constexpr db::statement insert_external_refund{"billing.add_refund_made_there", R"(
+constexpr db::statement insert_external_refund{"billing.add_refund_succeeded_there", R"(
     insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, request_key, object_id, returned_at)
     values ($1, $2, $3, 'returned', $4, '', $1, $5, now()))"};
 

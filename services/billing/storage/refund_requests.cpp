@@ -8,7 +8,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -128,7 +128,7 @@ void add_refund_request(db::transaction& tx, const order& o, const std::string& 
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_request_recipients, o.seller_id), "user_id"))
     {
-        events::notice_wanted n(events::sender::school(), user_id, "sale/" + id + "/refund-asked",
+        events::notification_requested n(events::sender::school(), user_id, "sale/" + id + "/refund-asked",
             say("A buyer requested a refund"), say("“{title}”, order {number}"),
             {{"title", o.title}, {"number", std::to_string(o.number)}});
         n.set_link("/admin/sales/orders/" + id, say("View order"));
@@ -161,7 +161,7 @@ void decline_refund(
         throw validation_error("answer", say("Enter a short reason for the buyer."));
     tx.exec(update_request, order_id, std::string("declined"), why);
     const auto id = base::to_string(order_id);
-    events::notice_wanted n(events::sender::reply(), o.user_id, "order/" + id + "/refund-declined",
+    events::notification_requested n(events::sender::reply(), o.user_id, "order/" + id + "/refund-declined",
         say("The seller declined the refund request"), say("“{title}”, order {number}"),
         {{"title", o.title}, {"number", std::to_string(o.number)}});
     n.topic = events::topics::purchases;

@@ -5,7 +5,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -84,7 +84,7 @@ void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, cons
 {
     const auto path = "/admin/sales/orders/" + base::to_string(order_id);
     for (const auto& r : tx.exec(select_order_recipients, order_id)) {
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "sale/" + base::to_string(order_id),
             db::get<bool>(r, "is_free")   ? say("New free order")
             : db::get<bool>(r, "is_test") ? say("Test order paid: {total}")
@@ -105,7 +105,7 @@ void send_daily_sales_digests(db::transaction& tx)
         const auto seller = base::to_string(db::get<base::uuid>(r, "seller_id"));
         const auto fact = "sales/" + seller + "/" + db::get<std::string>(r, "currency") + "/" +
                           base::to_iso8601(db::get<base::time_point>(r, "at"));
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"), fact,
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"), fact,
             say("Sales today: {total}"), say("Orders paid since yesterday evening: {orders}"),
             {{"total", format_total(r)}, {"orders", std::to_string(db::get<int>(r, "orders"))}});
         n.set_link("/admin/sales?seller=" + seller, say("View sales"));

@@ -6,9 +6,9 @@
 #include "storage/subscriptions.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/stars_cancellation_wanted.hpp"
-#include "coursegate/events/stars_invoice_wanted.hpp"
-#include "coursegate/events/stars_refund_wanted.hpp"
+#include "coursegate/events/stars_cancellation_requested.hpp"
+#include "coursegate/events/stars_invoice_requested.hpp"
+#include "coursegate/events/stars_refund_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 namespace coursegate::billing {
@@ -96,7 +96,7 @@ std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::u
 
 void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& p)
 {
-    events::stars_invoice_wanted e{
+    events::stars_invoice_requested e{
         p.payment_id, bot, title_with_quantity(p.title, p.quantity), p.amount.parts};
     if (p.saves_method)
         e.is_subscription = true;
@@ -111,14 +111,14 @@ std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_r
 
 void request_star_refund(db::transaction& tx, const std::string& charge_id, const base::uuid& request_key)
 {
-    outbox::add(tx, "billing", events::stars_refund_wanted{charge_id, request_key});
+    outbox::add(tx, "billing", events::stars_refund_requested{charge_id, request_key});
 }
 
 bool request_star_cancellation(db::transaction& tx, const std::string& charge_id)
 {
     if (tx.exec(select_renewing_charge, charge_id).empty())
         return true;
-    outbox::add(tx, "billing", events::stars_cancellation_wanted{charge_id});
+    outbox::add(tx, "billing", events::stars_cancellation_requested{charge_id});
     return false;
 }
 

@@ -12,10 +12,10 @@ namespace {
 
 using texts::say;
 
-events::notice_wanted subscription_notification(db::transaction& tx, const subscription& s,
+events::notification_requested subscription_notification(db::transaction& tx, const subscription& s,
     const std::string& what, std::string_view heading, std::string_view text)
 {
-    events::notice_wanted n(events::sender::reply(), s.user_id,
+    events::notification_requested n(events::sender::reply(), s.user_id,
         "subscription/" + base::to_string(s.subscription_id) + "/" + what, heading, text,
         {{"title", s.title}, {"amount", format_money_for_user(tx, s.user_id, s.amount)}});
     n.topic = events::topics::purchases;

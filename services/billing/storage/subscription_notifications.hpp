@@ -7,7 +7,7 @@
 #include "storage/orders.hpp"
 #include "storage/subscriptions.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 namespace coursegate::billing {
 

@@ -5,7 +5,7 @@
 #include "storage/waitlist.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -75,11 +75,11 @@ constexpr db::statement select_items_due{
     "billing.seats_reserved_for_waitlist", "select billing.seats_reserved_for_waitlist($1) as pieces"};
 
 // `r` has the columns of billing.waiting, `title` and `course_id`. `what` happens once for each waitlist position.
-events::notice_wanted waitlist_notification(
+events::notification_requested waitlist_notification(
     const pqxx::row& r, const std::string& what, std::string_view heading, std::string_view text)
 {
     const auto product = base::to_string(db::get<base::uuid>(r, "product_id"));
-    events::notice_wanted n(events::sender::reply(), db::get<base::uuid>(r, "user_id"),
+    events::notification_requested n(events::sender::reply(), db::get<base::uuid>(r, "user_id"),
         "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(r, "since")) + "/" + what,
         heading, text,
         {{"title", title_with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))}});

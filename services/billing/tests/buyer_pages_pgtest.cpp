@@ -184,7 +184,7 @@ TEST_CASE(
     s.sql("update billing.products set by_passing = false"); // the order keeps its unlock mode
     s.fake_api.simulate_payment(s.last_provider_payment_id());
     s.poll_payments();
-    const auto notification = s.query_value("select body from billing.outbox where type = 'notice_wanted'"
+    const auto notification = s.query_value("select body from billing.outbox where type = 'notification_requested'"
                                             " and body::json->'data'->>'fact' like 'order/%/paid'");
     CHECK(page_contains(notification, "Payment successful. {how}"));
     CHECK(page_contains(notification, "Видео открываются по одному")); // in the language of the account

@@ -27,7 +27,7 @@ namespace {
 
 // The newest notification's heading.
 const std::string last_notification =
-    "select body::json->'data'->>'heading' from billing.outbox where type = 'notice_wanted'"
+    "select body::json->'data'->>'heading' from billing.outbox where type = 'notification_requested'"
     " order by id desc limit 1";
 const std::string lessons = "select string_agg(coalesce(lesson_id::text, 'all'), ' ' order by lesson_id)"
                             " from billing.v_entitlements";

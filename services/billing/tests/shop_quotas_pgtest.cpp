@@ -101,6 +101,6 @@ TEST_CASE("gifts, free orders and payment attempts are limited")
     present();
     CHECK(
         s.query_value(
-            "select body::json->'data'->>'sender_course_id' from billing.outbox where type = 'notice_wanted'"
+            "select body::json->'data'->>'sender_course_id' from billing.outbox where type = 'notification_requested'"
             " and body::json->'data'->>'fact' like 'order/%/paid' order by id desc limit 1") == "5");
 }

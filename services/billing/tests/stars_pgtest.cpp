@@ -83,7 +83,7 @@ TEST_CASE("a Stars invoice that is paid twice grants access, and the second paym
     t.pay_invoice(p, "second");
     t.run_worker_until([&] {
         return t.query_order_state(p.order_id) == "paid" &&
-               t.query_value("select count(*) from billing.outbox where type = 'stars_refund_wanted'") == "1";
+               t.query_value("select count(*) from billing.outbox where type = 'stars_refund_requested'") == "1";
     });
     CHECK(t.ledger_balance("provider", "XTR") == "500");
 
@@ -100,17 +100,17 @@ TEST_CASE("an external refund of Stars closes the order")
 {
     stars_fixture t;
     t.connect_provider("stars", {{"receipts", "nobody"}}, "");
-    const auto received = t.create_invoice(), unheard = t.create_invoice();
+    const auto received = t.create_invoice(), unrouted = t.create_invoice();
     t.pay_invoice(received, "first");
-    t.pay_invoice(unheard, "second");
+    t.pay_invoice(unrouted, "second");
     t.poll_payments();
     t.sql("update telegram.star_payments set returned_at = now()");
     t.transact([&](db::transaction& tx) { schedule_stars_poll(tx, received.payment_id); });
     t.run_worker_until([&] { return t.query_order_state(received.order_id) == "refunded"; });
-    CHECK(t.query_order_state(unheard.order_id) == "paid");
+    CHECK(t.query_order_state(unrouted.order_id) == "paid");
     t.sql("update telegram.star_payments set paid_at = now() - interval '10 days'");
     t.reconcile_payments();
-    CHECK(t.query_order_state(unheard.order_id) == "refunded");
+    CHECK(t.query_order_state(unrouted.order_id) == "refunded");
     CHECK(t.ledger_balance("provider", "XTR") == "0");
 }
 

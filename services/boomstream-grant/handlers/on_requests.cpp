@@ -1,10 +1,10 @@
 #include "handlers/on_requests.hpp"
 
 #include "coursegate/events/audit_requested.hpp"
-#include "coursegate/events/devices_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
 #include "coursegate/events/grant_requested.hpp"
 #include "coursegate/events/grant_revoke_requested.hpp"
-#include "coursegate/events/takeover_requested.hpp"
+#include "coursegate/events/buyer_import_requested.hpp"
 #include "coursegate/events/undo_requested.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -21,10 +21,10 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr auto requests_queue = "boomstream-grant.orders";
+constexpr auto requests_queue = "boomstream-grant.requests";
 
 // The student is at a lesson's page, and either waits for its grant or has a player that did not start.
-void handle_waiting_student(db::transaction& tx, const events::devices_requested& e)
+void handle_waiting_student(db::transaction& tx, const events::device_reset_requested& e)
 {
     mark_user_dirty(tx, e.user_id, call_priority::fresh); // the grant may not be planned yet
     prioritize_awaited_lessons(tx, {e.user_id});
@@ -37,7 +37,7 @@ void handle_waiting_student(db::transaction& tx, const events::devices_requested
 // The consumer logs it as a dead letter.
 events::verdict reject_unrecorded_request()
 {
-    metrics::get_counter("coursegate_unwritten_requests_total",
+    metrics::get_counter("coursegate_unrecorded_requests_total",
         "Request events with no matching request recorded by web-gateway")
         .increment();
     return events::verdict::dead_letter("request was not recorded by web-gateway");
@@ -139,12 +139,12 @@ struct on_audit_requested
     }
 };
 
-struct on_devices_requested
+struct on_device_reset_requested
 {
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::devices_requested& e, events::message_context& context) const
+        const events::device_reset_requested& e, events::message_context& context) const
     {
         buyer_request r;
         r.request_id = e.request_id;
@@ -174,13 +174,13 @@ struct on_devices_requested
     }
 };
 
-struct on_takeover_requested
+struct on_buyer_import_requested
 {
     db::pool& db;
     const base::keyring& keys;
 
     async::task<events::verdict> operator()(
-        const events::takeover_requested& e, events::message_context& context) const
+        const events::buyer_import_requested& e, events::message_context& context) const
     {
         buyer_request r;
         r.request_id = e.request_id;
@@ -240,10 +240,10 @@ void subscribe_requests(events::subscriptions& subs, db::pool& db, const base::k
         requests_queue, "boomstream_grant.on_undo_requested", on_undo_requested{db});
     subs.on<events::audit_requested>(
         requests_queue, "boomstream_grant.on_audit_requested", on_audit_requested{db});
-    subs.on<events::devices_requested>(
-        requests_queue, "boomstream_grant.on_devices_requested", on_devices_requested{db});
-    subs.on<events::takeover_requested>(
-        requests_queue, "boomstream_grant.on_takeover_requested", on_takeover_requested{db, keys});
+    subs.on<events::device_reset_requested>(
+        requests_queue, "boomstream_grant.on_device_reset_requested", on_device_reset_requested{db});
+    subs.on<events::buyer_import_requested>(
+        requests_queue, "boomstream_grant.on_buyer_import_requested", on_buyer_import_requested{db, keys});
 }
 
 } // namespace coursegate::boomstream_grant

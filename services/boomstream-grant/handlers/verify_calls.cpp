@@ -36,7 +36,7 @@ async::task<void> workers::retry_unknown_outcome_calls()
     if (repeated.count > 0)
         log::info("retrying requests with unknown outcome", {{"calls", repeated.count}});
     metrics::get_counter(
-        "coursegate_calls_repeated_total", "Boomstream requests retried after an unknown outcome")
+        "coursegate_calls_retried_total", "Boomstream requests retried after an unknown outcome")
         .increment(repeated.count);
     after_settlement(repeated.settled);
 }

@@ -14,7 +14,7 @@ namespace coursegate::boomstream_grant {
 // queue. A call that is backing off keeps its time. Returns whether any call moved.
 bool prioritize_awaited_lessons(db::transaction& tx, const std::vector<base::uuid>& user_ids);
 
-// True if this devices_requested comes from a page that waits for a grant, not from a player that did not start.
+// True if this device_reset_requested comes from a page that waits for a grant, not from a player that did not start.
 bool is_wait_request(db::transaction& tx, const base::uuid& request_id);
 
 } // namespace coursegate::boomstream_grant

@@ -46,7 +46,7 @@ struct two_authors : world
         e.lesson_id = 21;
         e.actor = "olga";
         e.reason = "by hand";
-        co_await deliver(e, "boomstream-grant.orders");
+        co_await deliver(e, "boomstream-grant.requests");
         co_await until("open", [this] { return count_events("grant_issued") == 4 && is_idle(); });
     }
 

@@ -1,6 +1,6 @@
 // Buyer management: device limits, paused writes and external buyers.
-#include "coursegate/events/devices_requested.hpp"
-#include "coursegate/events/takeover_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
+#include "coursegate/events/buyer_import_requested.hpp"
 #include "fixture.hpp"
 
 using namespace coursegate;
@@ -9,7 +9,7 @@ using namespace coursegate::boomstream_grant::test;
 
 namespace {
 
-constexpr auto orders = "boomstream-grant.orders";
+constexpr auto orders = "boomstream-grant.requests";
 
 struct school : world
 {
@@ -48,7 +48,7 @@ struct school : world
 
     async::task<base::uuid> request_devices(std::optional<std::int64_t> lesson)
     {
-        events::devices_requested e;
+        events::device_reset_requested e;
         e.request_id = base::new_uuid();
         e.user_id = ann;
         e.course_id = course_id;
@@ -60,7 +60,7 @@ struct school : world
 
     async::task<std::string> request_import(std::string action)
     {
-        events::takeover_requested e;
+        events::buyer_import_requested e;
         e.request_id = base::new_uuid();
         e.course_id = course_id;
         e.wish = std::move(action);

@@ -1,5 +1,5 @@
 // The order in which queued calls go out.
-#include "coursegate/events/devices_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
 #include "fixture.hpp"
 #include "storage/dirty_students.hpp"
 
@@ -74,7 +74,7 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
 {
     const bool is_planned = GENERATE(true, false);
     backlog_world w(false);
-    events::devices_requested e;
+    events::device_reset_requested e;
     e.request_id = base::new_uuid();
     e.user_id = w.add_user(201);
     e.course_id = course_id;
@@ -89,7 +89,7 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
     w.mark_all_dirty();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.wait_for_empty_queue();
-        co_await w.deliver(e, "boomstream-grant.orders");
+        co_await w.deliver(e, "boomstream-grant.requests");
         // An event that arrives after the grant must not start a fetch of all buyers.
         CHECK(w.query_value("select detail from access.v_buyer_requests") ==
               "Boomstream requests for this lesson were prioritized.");

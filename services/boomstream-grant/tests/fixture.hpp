@@ -300,7 +300,7 @@ public:
     {
         static const std::map<std::string, std::string> kinds{{"grant_requested", "grant"},
             {"grant_revoke_requested", "revoke"}, {"undo_requested", ""}, {"audit_requested", "audit"},
-            {"devices_requested", "devices"}, {"takeover_requested", "takeover"}};
+            {"device_reset_requested", "devices"}, {"buyer_import_requested", "takeover"}};
         static constexpr db::statement insert{"test.write_down", R"(
     insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, undone_at)
     select (d->>'request_id')::uuid, coalesce(nullif($2, ''), d->>'kind'), (d->>'course_id')::bigint,
@@ -352,7 +352,7 @@ public:
             e.lesson_id = lesson;
             e.actor = "anna";
             e.reason = "by hand";
-            co_await deliver(e, "boomstream-grant.orders");
+            co_await deliver(e, "boomstream-grant.requests");
         }
         else {
             events::grant_revoke_requested e;
@@ -362,7 +362,7 @@ public:
             e.lesson_id = lesson;
             e.actor = "anna";
             e.reason = "refund";
-            co_await deliver(e, "boomstream-grant.orders");
+            co_await deliver(e, "boomstream-grant.requests");
         }
         co_return id;
     }
@@ -376,7 +376,7 @@ public:
         e.course_id = course_id;
         e.lesson_id = lesson;
         e.actor = "olga";
-        co_await deliver(e, "boomstream-grant.orders");
+        co_await deliver(e, "boomstream-grant.requests");
     }
 
     async::task<base::uuid> request_audit(bool dry_run, int budget)
@@ -387,7 +387,7 @@ public:
         e.dry_run = dry_run;
         e.budget = budget;
         e.actor = "anna";
-        co_await deliver(e, "boomstream-grant.orders");
+        co_await deliver(e, "boomstream-grant.requests");
         co_return e.request_id;
     }
 

@@ -292,7 +292,7 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
         e.lesson_id = 21;
         e.actor = "anna";
         e.reason = "by hand";
-        co_await w.deliver(e, "boomstream-grant.orders");
+        co_await w.deliver(e, "boomstream-grant.requests");
         co_await w.wait_for_grant_state(anna, 21, "confirmed");
         CHECK(w.query_number("select count(*) from access.buyers where state <> 'gone'") == 1);
 

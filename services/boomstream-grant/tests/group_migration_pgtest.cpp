@@ -1,5 +1,5 @@
 // How students migrate from a group to a single subscription, and in which order videos unlock there.
-#include "coursegate/events/devices_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
 #include "fixture.hpp"
 
 using namespace coursegate;
@@ -168,13 +168,13 @@ TEST_CASE("unlock order after a purchase: its first lesson, the lesson being vie
         co_await c.wait_for_grant_state(c.ann, 11, "asked");
         co_await c.record_and_deliver_pass(102, 11);
         co_await c.wait_for_grant_state(c.bob, 11, "wanted");
-        events::devices_requested e;
+        events::device_reset_requested e;
         e.request_id = base::new_uuid();
         e.user_id = c.ann;
         e.course_id = course_id;
         e.lesson_id = 14;
         e.actor = "anna";
-        co_await c.deliver(e, "boomstream-grant.orders");
+        co_await c.deliver(e, "boomstream-grant.requests");
         c.stub.release.set();
         co_await c.wait_until_granted_in(c.ann, "SINGLE SINGLE SINGLE SINGLE");
         CHECK(

@@ -188,10 +188,10 @@ TEST_CASE("the later of two requests wins, in any arrival order")
     auto second = events::wrap("test", open);
     second.time = base::now() - 5s;
     w.run_scenario([&]() -> async::task<void> {
-        co_await w.deliver_envelope(second, "boomstream-grant.orders");
+        co_await w.deliver_envelope(second, "boomstream-grant.requests");
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
-        co_await w.deliver_envelope(first, "boomstream-grant.orders");
-        co_await w.deliver_envelope(first, "boomstream-grant.orders");
+        co_await w.deliver_envelope(first, "boomstream-grant.requests");
+        co_await w.deliver_envelope(first, "boomstream-grant.requests");
         co_await w.until("answers", [&] {
             return w.request_state(close.request_id) == "refused" &&
                    w.request_state(open.request_id) == "done";
@@ -216,7 +216,7 @@ TEST_CASE("requests for an unknown user or course are rejected")
         e.lesson_id = 11;
         e.actor = "anna";
         e.reason = "x";
-        co_await w.deliver(e, "boomstream-grant.orders");
+        co_await w.deliver(e, "boomstream-grant.requests");
         co_await w.until("answers", [&] {
             return w.request_state(unknown) == "refused" && w.request_state(e.request_id) == "refused";
         });

@@ -90,7 +90,7 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
                 e.lesson_id = lesson;
                 e.actor = "anna";
                 e.reason = "because";
-                publish(e, "boomstream-grant.orders", at);
+                publish(e, "boomstream-grant.requests", at);
             };
             if (is_grant)
                 order_of(events::grant_requested{});

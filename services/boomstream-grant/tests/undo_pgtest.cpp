@@ -107,7 +107,7 @@ TEST_CASE("an undo that arrives before its request still applies")
         late.reason = "a mistake";
         const std::string kind = "revoke";
         co_await w.request_undo(late.request_id, kind, w.anna, 11);
-        co_await w.deliver(late, "boomstream-grant.orders");
+        co_await w.deliver(late, "boomstream-grant.requests");
         co_await w.until(
             "answered", [&] { return w.request_state(late.request_id) == "refused" && w.is_idle(); });
         CHECK(w.grant_states_of(w.anna, 11) == "confirmed");
@@ -187,7 +187,7 @@ TEST_CASE("a manual request is executed even if its event was lost, and an unrec
         forged.actor = "admin-token";
         const auto envelope = events::wrap("test", forged);
         const auto* entry =
-            w.daemons[0]->subs.find("boomstream-grant.orders", envelope.type, envelope.version);
+            w.daemons[0]->subs.find("boomstream-grant.requests", envelope.type, envelope.version);
         events::message_context context;
         context.envelope = envelope;
         const auto verdict = co_await entry->handler(context);

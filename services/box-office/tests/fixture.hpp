@@ -95,7 +95,7 @@ public:
             ";create or replace view billing." + view + " as select * from billing.test_" + view);
     }
 
-    // How many events wait in the outbox: "notice_wanted".
+    // How many events wait in the outbox: "notification_requested".
     std::int64_t count_events(const std::string& name)
     {
         return query_number("select count(*) from tickets.outbox where type like '%" + name + "%'");

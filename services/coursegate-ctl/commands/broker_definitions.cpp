@@ -51,7 +51,7 @@ std::string queues_regex(const slices::slice& s)
 // one: it only allows binding the queue to an exchange that the user may read, and a daemon may read none.
 std::string writable_names_regex(const slices::slice& s)
 {
-    auto out = "events|events-missed|unheard|" + escape_regex(s.service) + "\\.copies";
+    auto out = "events|events-missed|unrouted|" + escape_regex(s.service) + "\\.copies";
     if (s.service == "monitor") // It counts the messages of every queue.
         for (const auto& other : slices::all())
             out += "|" + queues_regex(other);
@@ -86,8 +86,8 @@ nlohmann::json broker_definitions(const std::string& prefix, const login& admin,
             {"read", fmt::format("^({}\\.{}{})$", p, queues_regex(slice), dead)}});
         topics.push_back({{"user", user}, {"vhost", vhost}, {"exchange", prefix + ".events"},
             {"write", publishable_keys_regex(slice)}, {"read", "^$"}});
-        // `write` on the queue `unheard` also covers the exchange of that name, so no routing key is allowed.
-        topics.push_back({{"user", user}, {"vhost", vhost}, {"exchange", prefix + ".unheard"},
+        // `write` on the queue `unrouted` also covers the exchange of that name, so no routing key is allowed.
+        topics.push_back({{"user", user}, {"vhost", vhost}, {"exchange", prefix + ".unrouted"},
             {"write", "(?!)"}, {"read", "(?!)"}});
     }
     return {{"vhosts", {{{"name", vhost}}}}, {"users", users}, {"permissions", permissions},

@@ -164,18 +164,18 @@ void check_database(diagnostics& x, db::session& owner)
         if (const auto url = x.all["DATABASE_URL_" + daemon_setting_suffix(daemon)]; !url.empty())
             if (const auto problem = database_login_error({{"DATABASE_URL", url}}, daemon); !problem.empty())
                 x.add_finding(
-                    daemon + " cannot connect: " + problem, "coursegate-ctl migrate", "databaseaway");
+                    daemon + " cannot connect: " + problem, "coursegate-ctl migrate", "databasedown");
     if (const auto problem = disk_space_error(owner); !problem.empty())
-        x.add_finding("writes fail: " + problem, "free up disk space", "diskfills");
+        x.add_finding("writes fail: " + problem, "free up disk space", "diskfillingup");
     const auto server = read_server_state(owner);
     if (server.version < 150000)
         x.add_finding("PostgreSQL 15 or later is required", "pg_upgradecluster", "versionsdiffer");
     if (server.connections * 10 > server.max_connections * 9)
         x.add_finding(
             fmt::format("{} of {} connections are in use", server.connections, server.max_connections),
-            "run fewer instances or increase max_connections", "databasefull");
+            "run fewer instances or increase max_connections", "databaseconnectionshigh");
     if (std::abs(server.clock_ahead) > 2)
-        x.add_finding("clock differs from the clock of this host", "timedatectl", "clockwrong");
+        x.add_finding("clock differs from the clock of this host", "timedatectl", "clockskew");
     for (const auto& one : server.locks)
         x.add_finding(
             one, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'", "databaselocked");
@@ -186,7 +186,7 @@ void check_broker(diagnostics& x, const amqp::settings& broker)
     const auto topology = slices::full_topology();
     amqp::inspector inspector{broker};
     for (const auto& name : amqp::topology_guard(broker, topology).find_missing())
-        x.add_finding(name + " is missing", "coursegate-ctl migrate", "unheardevents");
+        x.add_finding(name + " is missing", "coursegate-ctl migrate", "unroutedevents");
     if (const auto leftover = leftover_queues(broker); x.is_database_up && !leftover.empty())
         x.add_finding(
             fmt::format("{} queues of disabled modules remain, such as {}", leftover.size(), leftover.back()),
@@ -201,12 +201,12 @@ void check_broker(diagnostics& x, const amqp::settings& broker)
         dead += inspector.queue_depth(broker.prefix + "." + q.name + ".dead").value_or(0);
     if (dead > 0)
         x.add_finding(fmt::format("{} dead letters", dead), "coursegate-ctl dead list", "deadletters");
-    const auto unheard = broker.prefix + ".unheard";
-    if (const auto n = inspector.queue_depth(unheard).value_or(0);
+    const auto unrouted = broker.prefix + ".unrouted";
+    if (const auto n = inspector.queue_depth(unrouted).value_or(0);
         n > 0 &&
-        !count_undelivered_events(inspector.peek(unheard, static_cast<std::size_t>(n)), topology).empty())
+        !count_undelivered_events(inspector.peek(unrouted, static_cast<std::size_t>(n)), topology).empty())
         x.add_finding("events have not reached their queues", "systemctl restart coursegate@keep-queues",
-            "unheardevents");
+            "unroutedevents");
 }
 
 // The label and value of each sample of a metric that has one label: {"boomstream.com", "2"}.
@@ -272,7 +272,7 @@ void check_daemon(diagnostics& x, const std::string& daemon, std::vector<std::st
                 daemon + " was started with different modules", "systemctl restart " + unit, "modulesdiffer");
         if (metrics.find("coursegate_amqp_blocked{role=\"publisher\"} 1") != metrics.npos)
             x.add_finding("RabbitMQ is blocking messages from " + daemon, "rabbitmq-diagnostics alarms",
-                "brokerblocks");
+                "brokerblocked");
         for (const auto& queue : queues_with_lost_events(metrics))
             x.add_finding("events for " + queue + " were lost", "systemctl restart coursegate@keep-queues",
                 "eventslost");
@@ -283,7 +283,7 @@ void check_daemon(diagnostics& x, const std::string& daemon, std::vector<std::st
     }
     catch (const call_failed& e) {
         if (e.status == 0)
-            x.add_finding(daemon + " is not responding", "systemctl restart " + unit, "daemonaway");
+            x.add_finding(daemon + " is not responding", "systemctl restart " + unit, "daemondown");
         else if (!x.is_database_up || !x.is_broker_up)
             waiting.push_back(daemon);
         else
@@ -318,7 +318,7 @@ void check_backups(diagnostics& x, db::session& owner)
     else if (is_login_shared(x.all, database_logins)) // pgBackRest needs the server's files
         skip("enable the backups of your database provider");
     else
-        x.add_finding("no backup exists", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupnever");
+        x.add_finding("no backup exists", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupmissing");
 }
 
 void check_operations(diagnostics& x, db::session& owner)
@@ -337,7 +337,7 @@ void check_operations(diagnostics& x, db::session& owner)
         if (o.oldest_seconds > 60)
             x.add_finding(fmt::format("an event from {} has waited {:.0f} s for the broker", o.schema,
                               o.oldest_seconds),
-                "systemctl status rabbitmq-server", "outboxold");
+                "systemctl status rabbitmq-server", "outboxdelayed");
     for (const auto& f : state.faults) {
         auto what = format_problem(f);
         what.erase(what.find_last_not_of('.') + 1);
@@ -368,7 +368,7 @@ void check_site(diagnostics& x)
     constexpr std::string_view secure = "https://";
     if (!site.starts_with(secure)) {
         if (!is_loopback(site))
-            x.add_finding("sign-in requires HTTPS", "coursegate-ctl setup --site https://…", "siteaway");
+            x.add_finding("sign-in requires HTTPS", "coursegate-ctl setup --site https://…", "sitedown");
         return;
     }
     if (!has_program("openssl"))
@@ -381,7 +381,7 @@ void check_site(diagnostics& x)
     const auto two_weeks = run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, seen.output);
     if (two_weeks.output.find("will expire") != std::string::npos)
         x.add_finding(
-            "TLS certificate expires within two weeks", "journalctl -u caddy -n 50", "certificateends");
+            "TLS certificate expires within two weeks", "journalctl -u caddy -n 50", "tlscertificateexpiring");
 }
 
 void check_bot(diagnostics& x)
@@ -395,17 +395,17 @@ void check_bot(diagnostics& x)
         if (there != x.all["TELEGRAM_BOT_WEBHOOK_URL"])
             x.add_finding(there.empty() ? "webhook is not registered with Telegram"
                                         : "another program has registered a webhook for this bot: " + there,
-                "systemctl restart coursegate@telegram-bot", "botbehind");
+                "systemctl restart coursegate@telegram-bot", "botlagging");
     }
     catch (const call_failed& e) {
         if (e.status == 0)
             x.add_finding("Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL",
-                "curl -sSI https://api.telegram.org", "botbehind");
+                "curl -sSI https://api.telegram.org", "botlagging");
         else if (e.status == 401 || e.status == 404)
-            x.add_finding("Telegram rejected TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botbehind");
+            x.add_finding("Telegram rejected TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botlagging");
         else
             x.add_finding(fmt::format("Telegram returned status {}", e.status),
-                "journalctl -u coursegate@telegram-bot -n 30", "botbehind");
+                "journalctl -u coursegate@telegram-bot -n 30", "botlagging");
     }
 }
 
@@ -418,12 +418,12 @@ void check_machine(diagnostics& x)
         if (!none && seen.insert(disk.capacity).second && disk.available < disk.capacity / 10)
             x.add_finding(
                 fmt::format("{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
-                "du -xh --max-depth=3 / | sort -h | tail -n 20", "diskfills");
+                "du -xh --max-depth=3 / | sort -h | tail -n 20", "diskfillingup");
     }
     if (has_systemd() && has_program("timedatectl") &&
         run_program({"timedatectl", "show", "-p", "NTPSynchronized", "--value"}).output.starts_with("no"))
         x.add_finding(
-            "system clock is not synchronized", "systemctl restart systemd-timesyncd", "clockwrong");
+            "system clock is not synchronized", "systemctl restart systemd-timesyncd", "clockskew");
 }
 
 void print_findings(const diagnostics& x)
@@ -462,7 +462,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
 
     diagnostics x;
     x.run_checks("settings", "coursegate-ctl setup", "settingsmissing", [&] { check_settings(x); });
-    x.run_checks("database", "systemctl restart postgresql", "databaseaway", [&] {
+    x.run_checks("database", "systemctl restart postgresql", "databasedown", [&] {
         x.add_limits(check_database_limits(x.all));
         db::session session{owner};
         check_database(x, session);
@@ -475,16 +475,16 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
         x.run_checks(
             "backup", "coursegate-ctl upgrade", "versionsdiffer", [&] { check_backups(x, session); });
     });
-    x.run_checks("broker", "systemctl restart rabbitmq-server", "outboxold", [&] {
+    x.run_checks("broker", "systemctl restart rabbitmq-server", "outboxdelayed", [&] {
         check_broker(x, broker);
         check_broker_guest(x);
         x.add_limits(check_broker_limits(x.all, connection_probe::unless_daemons_run));
         x.is_broker_up = true;
     });
-    x.run_checks("daemons", "systemctl restart coursegate.target", "daemonaway", [&] { check_daemons(x); });
-    x.run_checks("site", "journalctl -u caddy -n 50", "siteaway", [&] { check_site(x); });
-    x.run_checks("bot", "journalctl -u coursegate@telegram-bot -n 30", "botbehind", [&] { check_bot(x); });
-    x.run_checks("machine", "df -h", "diskfills", [&] { check_machine(x); });
+    x.run_checks("daemons", "systemctl restart coursegate.target", "daemondown", [&] { check_daemons(x); });
+    x.run_checks("site", "journalctl -u caddy -n 50", "sitedown", [&] { check_site(x); });
+    x.run_checks("bot", "journalctl -u coursegate@telegram-bot -n 30", "botlagging", [&] { check_bot(x); });
+    x.run_checks("machine", "df -h", "diskfillingup", [&] { check_machine(x); });
     for (auto& f : x.found)
         f.fix = advice_for_deployment(x.all, f.fix);
 

@@ -32,7 +32,7 @@ std::string render_compose_env()
     generate_missing_settings(all, settings_by_daemon(), {"postgres", "rabbitmq"});
     all["POSTGRES_PASSWORD"] = parse_login(base::secret{all["MIGRATE_DATABASE_URL"]})->password.expose();
     std::erase_if(all, [](const auto& one) { // compose.yaml sets these itself
-        return one.first.starts_with("ADMIN_PORT_") || one.first.starts_with("INNER_PORT_") ||
+        return one.first.starts_with("ADMIN_PORT_") || one.first.starts_with("INTERNAL_PORT_") ||
                one.first == "GATEWAY_URL" || one.first == "GATEWAY_TOKEN";
     });
     all.erase("COMPOSE_PROFILES");

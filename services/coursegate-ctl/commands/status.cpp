@@ -97,7 +97,7 @@ void print_status(const nlohmann::json& s)
         fmt::print("NOT OK: {} is missing from the broker; keep-queues or migrate will restore it\n",
             name.get<std::string>());
     if (s["broker"] == "")
-        fmt::print("unrouted events: {}\n", s["unheard"].get<std::uint64_t>());
+        fmt::print("unrouted events: {}\n", s["unrouted"].get<std::uint64_t>());
     for (const auto& m : s["missed"])
         fmt::print("    NOT OK: {} × {}, not delivered to {}\n", m["count"].get<int>(),
             m["event"].get<std::string>(), m["queues"].get<std::string>());
@@ -119,12 +119,12 @@ bool add_broker_status(nlohmann::json& state, const amqp::settings& broker)
     }
     state["missing"] = amqp::topology_guard(broker, topology).find_missing();
     ok = ok && state["missing"].empty();
-    const auto unheard = broker.prefix + ".unheard";
-    const auto unheard_count = inspector.queue_depth(unheard).value_or(0);
-    state["unheard"] = unheard_count;
-    if (unheard_count > 0)
+    const auto unrouted = broker.prefix + ".unrouted";
+    const auto unrouted_count = inspector.queue_depth(unrouted).value_or(0);
+    state["unrouted"] = unrouted_count;
+    if (unrouted_count > 0)
         for (const auto& [event, count] : count_undelivered_events(
-                 inspector.peek(unheard, static_cast<std::size_t>(unheard_count)), topology))
+                 inspector.peek(unrouted, static_cast<std::size_t>(unrouted_count)), topology))
         {
             ok = false;
             state["missed"].push_back(
@@ -159,7 +159,7 @@ int run_status(runtime::environment& env, const std::vector<std::string>& argv)
     }
     for (const auto* const list : {"queues", "missing", "missed"})
         state[list] = nlohmann::json::array();
-    state["unheard"] = 0;
+    state["unrouted"] = 0;
     state["broker"] = "";
     bool ok = found.broken.empty() && found.faults.empty();
     try {

@@ -69,7 +69,7 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
                                             : state + ": " + text("provider_reason")});
     for (const auto& e : events) {
         const auto what = e.value("what", std::string()), why = e.value("why", std::string());
-        const bool is_notification = what == "notice_sent";
+        const bool is_notification = what == "notification_sent";
         if (const auto at = timestamp_field(e, "at"))
             out.push_back({*at, is_notification ? "telegram-bot" : "web-gateway",
                 is_notification ? "notified the student"
@@ -117,7 +117,7 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
     const auto confirmed = timestamp_field(grant, "confirmed_at");
     events.erase(std::remove_if(events.begin(), events.end(),
                      [&](const nlohmann::json& e) {
-                         const bool is_notification = e["what"] == "notice_sent" && confirmed &&
+                         const bool is_notification = e["what"] == "notification_sent" && confirmed &&
                                                       timestamp_field(e, "at") >= confirmed &&
                                                       e["course_id"] == subject["course_id"];
                          return !is_of_it(e) && !is_notification;

@@ -28,13 +28,13 @@ std::string routing_key_of(const amqp::dead_letter& m)
 } // namespace
 
 std::map<std::string, int> count_undelivered_events(
-    const std::vector<amqp::dead_letter>& unheard, const amqp::topology& t)
+    const std::vector<amqp::dead_letter>& unrouted, const amqp::topology& t)
 {
     std::set<std::string> listened_to;
     for (const auto& q : t.queues)
         listened_to.insert(q.bindings.begin(), q.bindings.end());
     std::map<std::string, int> out;
-    for (const auto& m : unheard)
+    for (const auto& m : unrouted)
         if (const auto key = routing_key_of(m); listened_to.contains(key))
             ++out[key];
     return out;

@@ -49,7 +49,7 @@ setting_values derive_container_settings(
                 add(own, given[name]);
             else if (name == "GATEWAY_TOKEN")
                 add_token(own);
-            else if (name == "ADMIN_PORT" || name == "INNER_PORT") {
+            else if (name == "ADMIN_PORT" || name == "INTERNAL_PORT") {
                 if (std::to_string(port) == given["PORT"])
                     ++port;
                 add(own, std::to_string(port++));

@@ -138,7 +138,7 @@ std::vector<std::string> generate_missing_settings(
                 add(name, generate_password);
             else if (name == "ADMIN_PORT")
                 add(own, [&] { return next_unassigned_port(all, name, first_admin_port); });
-            else if (name == "INNER_PORT")
+            else if (name == "INTERNAL_PORT")
                 add(own, [&] { return next_unassigned_port(all, name, first_inner_port); });
         }
     }

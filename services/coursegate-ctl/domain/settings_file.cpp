@@ -85,7 +85,7 @@ std::string daemon_setting_suffix(std::string_view daemon)
 bool is_per_daemon(std::string_view name)
 {
     constexpr std::array<std::string_view, 5> own{
-        "DATABASE_URL", "AMQP_URL", "GATEWAY_TOKEN", "INNER_PORT", "ADMIN_PORT"};
+        "DATABASE_URL", "AMQP_URL", "GATEWAY_TOKEN", "INTERNAL_PORT", "ADMIN_PORT"};
     return std::find(own.begin(), own.end(), name) != own.end();
 }
 
@@ -190,7 +190,7 @@ void build_daemon_lists(setting_values& all, const std::vector<std::string>& dae
         if (const auto token = setting_or_empty(all, "GATEWAY_TOKEN_" + daemon_setting_suffix(daemon));
             !token.empty())
             add(tokens, daemon + ":" + token);
-        if (const auto port = setting_or_empty(all, "INNER_PORT_" + daemon_setting_suffix(daemon));
+        if (const auto port = setting_or_empty(all, "INTERNAL_PORT_" + daemon_setting_suffix(daemon));
             !port.empty())
             add(urls, daemon + "=http://127.0.0.1:" + port);
     }

@@ -103,7 +103,7 @@ TEST_CASE("a queue is found by any of its names")
              "school.one.stepik-sync.requests", "school.one.stepik-sync.requests.dead"})
         CHECK(resolve_queue_name(word) == "stepik-sync.requests");
     CHECK_THROWS_WITH(resolve_queue_name("sync.requests"),
-        Catch::Contains("unknown queue 'sync.requests'") && Catch::Contains("web-gateway.feed"));
+        Catch::Contains("unknown queue 'sync.requests'") && Catch::Contains("web-gateway.event-log"));
 }
 
 TEST_CASE("a dead letter shows our reason, or else the broker's")

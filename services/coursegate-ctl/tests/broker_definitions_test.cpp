@@ -107,7 +107,7 @@ TEST_CASE("a daemon's broker user may use its own queues and publish its own eve
         for (const auto* exchange : {"amq.default", "amq.topic"})
             for (const auto* what : {"configure", "write", "read"})
                 CHECK_FALSE(r.is_allowed(what, exchange));
-        for (const auto* exchange : {".events", ".listeners", ".unheard"}) {
+        for (const auto* exchange : {".events", ".listeners", ".unrouted"}) {
             CHECK_FALSE(r.is_allowed("configure", prefix + exchange));
             CHECK_FALSE(r.is_allowed("read", prefix + exchange));
             CHECK(r.is_allowed("write", prefix + exchange) == (std::string(exchange) != ".listeners"));

@@ -111,7 +111,7 @@ TEST_CASE("a daemon's login allows its own work and no access to other daemons' 
         return;
     }
     const auto whole = slices::full_topology();
-    const std::string orders = "boomstream-grant.orders";
+    const std::string orders = "boomstream-grant.requests";
     testkit::broker broker(whole);
     const logins as(broker);
     const auto full = broker.prefix() + "." + orders;

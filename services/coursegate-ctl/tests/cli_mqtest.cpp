@@ -230,21 +230,21 @@ TEST_CASE("status reports problems by exit code and output")
 
     // nobody listens to this one, and nobody was meant to
     t.publish_unrouted("a", R"({"dataschema": "urn:coursegate:event:course_closed:v1"})");
-    CHECK(t.wait_for_depth("unheard", 1));
+    CHECK(t.wait_for_depth("unrouted", 1));
     s = status(0);
-    CHECK(s["unheard"] == 1);
+    CHECK(s["unrouted"] == 1);
     CHECK(s["missed"].empty());
 
     for (const auto* const id : {"b", "c"})
         t.publish_unrouted(id, R"({"dataschema": "urn:coursegate:event:lesson_passed:v1"})");
-    CHECK(t.wait_for_depth("unheard", 3));
+    CHECK(t.wait_for_depth("unrouted", 3));
     s = status(3);
     REQUIRE(s["missed"].size() == 1);
     CHECK(s["missed"][0]["event"] == "lesson_passed.v1");
     CHECK(s["missed"][0]["count"] == 2);
-    CHECK(s["missed"][0]["queues"].get<std::string>().find("web-gateway.feed") != std::string::npos);
+    CHECK(s["missed"][0]["queues"].get<std::string>().find("web-gateway.event-log") != std::string::npos);
     CHECK(t.run_ctl({"status"}, database.url()).contains("NOT OK: 2 × lesson_passed.v1"));
-    CHECK(t.inspect().drain(t.queue_name("unheard"), 10).size() == 3); // inspecting did not consume them
+    CHECK(t.inspect().drain(t.queue_name("unrouted"), 10).size() == 3); // inspecting did not consume them
 
     t.enqueue(dead, {"d"});
     CHECK(t.wait_for_depth(dead, 1));
@@ -262,7 +262,7 @@ TEST_CASE("status reports problems by exit code and output")
     CHECK(ill.contains("SECRET_KEY cannot decrypt 1 secrets in the database"));
     CHECK(ill.code == 3);
     CHECK(ill.contains(
-        "events is missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unheardevents)"));
+        "events is missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unroutedevents)"));
 }
 
 TEST_CASE("keep-queues restores deleted broker objects")
@@ -313,7 +313,7 @@ TEST_CASE("a disabled module's queues are deleted, unless they hold a payment", 
     amqp::copy payment;
     payment.message_id = "c";
     CHECK(t.inspect().publish("stars_paid.v1", payment));
-    REQUIRE(t.wait_for_depth("unheard", 1));
+    REQUIRE(t.wait_for_depth("unrouted", 1));
     const slices::scoped_modules again{slices::module_set{"billing"}};
     ctl::apply_topology(broker);
     CHECK(ctl::modules_at_broker(broker, {}) == slices::module_set{"billing"});

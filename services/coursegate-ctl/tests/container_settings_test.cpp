@@ -9,7 +9,7 @@ using namespace coursegate::ctl;
 namespace {
 
 const std::map<std::string, std::vector<std::string>> container_daemons{
-    {"billing", {"HOST", "ADMIN_PORT", "DATABASE_URL", "AMQP_URL", "INNER_PORT", "GATEWAY_TOKEN"}},
+    {"billing", {"HOST", "ADMIN_PORT", "DATABASE_URL", "AMQP_URL", "INTERNAL_PORT", "GATEWAY_TOKEN"}},
     {"telegram-bot", {"GATEWAY_TOKEN"}}, {"web-gateway", {"HOST", "PORT", "ADMIN_PORT", "DATABASE_URL"}}};
 
 setting_values container_with(setting_values changes)
@@ -43,7 +43,7 @@ TEST_CASE("only a container's gateway listens publicly, and no other port is POR
     CHECK(all.at("HOST_WEB_GATEWAY") == "::");
     CHECK(all.at("GATEWAY_URL") == "http://127.0.0.1:9202");
     const std::set<std::string> ports{all.at("PORT"), all.at("ADMIN_PORT_BILLING"),
-        all.at("INNER_PORT_BILLING"), all.at("ADMIN_PORT_WEB_GATEWAY")};
+        all.at("INTERNAL_PORT_BILLING"), all.at("ADMIN_PORT_WEB_GATEWAY")};
     CHECK(ports.size() == 4);
 }
 

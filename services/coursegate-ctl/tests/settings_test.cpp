@@ -9,7 +9,7 @@ namespace {
 
 const std::map<std::string, std::vector<std::string>> two_daemons{
     {"billing",
-        {"HOST", "ADMIN_PORT", "DATABASE_URL", "AMQP_URL", "SECRET_KEY", "INNER_PORT", "GATEWAY_TOKEN"}},
+        {"HOST", "ADMIN_PORT", "DATABASE_URL", "AMQP_URL", "SECRET_KEY", "INTERNAL_PORT", "GATEWAY_TOKEN"}},
     {"web-gateway",
         {"HOST", "ADMIN_PORT", "DATABASE_URL", "AMQP_URL", "SECRET_KEY", "DAEMON_TOKENS", "DAEMON_URLS"}}};
 
@@ -59,7 +59,7 @@ TEST_CASE("a daemon gets only the settings it reads, and no other daemon's secre
     const auto gateway = select_daemon_settings("web-gateway", two_daemons.at("web-gateway"), all);
     CHECK(gateway.at("HOST") == "::");
     CHECK(gateway.at("DAEMON_TOKENS") == "billing:" + billing.at("GATEWAY_TOKEN"));
-    CHECK(gateway.at("DAEMON_URLS") == "billing=http://127.0.0.1:" + billing.at("INNER_PORT"));
+    CHECK(gateway.at("DAEMON_URLS") == "billing=http://127.0.0.1:" + billing.at("INTERNAL_PORT"));
 
     all.erase("AMQP_URL_BILLING"); // the administrator's login is never a fallback
     CHECK_FALSE(select_daemon_settings("billing", two_daemons.at("billing"), all).contains("AMQP_URL"));

@@ -97,7 +97,7 @@ async::task<std::chrono::microseconds> task_queue::sweep_expired_leases()
 
 async::task<std::chrono::microseconds> task_queue::check_worker_liveness()
 {
-    static auto& silent = metrics::get_gauge("coursegate_silent_workers",
+    static auto& silent = metrics::get_gauge("coursegate_unresponsive_workers",
         "Workers that let a lease expire and have been inactive for two lease periods");
     auto body = [](db::transaction& tx) { return flag_unresponsive_workers(tx); };
     const auto found = co_await db_.transact(body);

@@ -2,12 +2,12 @@
 
 #include "domain/multiline_text.hpp"
 #include "domain/url_paths.hpp"
-#include "events/task_done.hpp"
+#include "events/task_completed.hpp"
 #include "storage/packages.hpp"
 #include "storage/task_rows.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -47,10 +47,10 @@ constexpr db::statement write_end{"fulfilment.end_lease", R"(
 constexpr db::statement delete_cancelled_file{
     "fulfilment.delete_cancelled_file", "delete from fulfilment.files where task_id = $1"};
 
-events::notice_wanted task_notification(const locked_task& t, const lease_end& e, const std::string& what,
+events::notification_requested task_notification(const locked_task& t, const lease_end& e, const std::string& what,
     std::string_view heading, std::string_view text, const char* place)
 {
-    events::notice_wanted out(events::sender::reply(), t.user_id,
+    events::notification_requested out(events::sender::reply(), t.user_id,
         "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
     out.topic = "homework";
     if (!e.message.empty())
@@ -65,7 +65,7 @@ std::vector<events::envelope> lease_end_events(const locked_task& t, const lease
     std::vector<events::envelope> news;
     const auto because = site::cause_of(e.by);
     if (now == task_state::done) {
-        task_done done;
+        task_completed done;
         done.task_id = t.task_id;
         done.number = t.number;
         done.package_id = t.package_id;

@@ -102,7 +102,7 @@ void measure_storage_usage(db::transaction& tx, const storage_limits& limits)
     for (const char* kind : {"files", "texts"})
         metrics::get_gauge("coursegate_stored_bytes", "Bytes stored by buyers and workers", {{"kind", kind}})
             .set(static_cast<double>(db::get<std::int64_t>(totals[0], kind)));
-    metrics::get_gauge("coursegate_stored_limit_bytes", "STORED_MB_IN_ALL, in bytes")
+    metrics::get_gauge("coursegate_stored_limit_bytes", "MAX_STORAGE_MB, in bytes")
         .set(static_cast<double>(limits.all * bytes_in_mb));
 }
 

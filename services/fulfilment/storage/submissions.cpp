@@ -1,6 +1,6 @@
 #include "storage/submissions.hpp"
 
-#include "events/unit_used.hpp"
+#include "events/homework_submitted.hpp"
 #include "storage/lease_completion.hpp"
 #include "storage/package_rows.hpp"
 #include "storage/packages.hpp"
@@ -116,9 +116,9 @@ void check_attempt_limit(db::transaction& tx, const buyer& who, const base::uuid
     throw no;
 }
 
-void publish_unit_used(db::transaction& tx, const site::actor& by, const task& t)
+void publish_homework_submitted(db::transaction& tx, const site::actor& by, const task& t)
 {
-    unit_used e;
+    homework_submitted e;
     e.task_id = t.task_id;
     e.number = t.number;
     e.package_id = t.package_id;
@@ -196,7 +196,7 @@ submission_result create_submission(db::transaction& tx, const site::actor& by, 
     }
     out.created = find_own_task(tx, who.user_id, params.task_id);
     if (is_new) {
-        publish_unit_used(tx, by, *out.created);
+        publish_homework_submitted(tx, by, *out.created);
         wake_workers(tx);
     }
     else if (out.created ? out.created->package_id != p->package_id : out.left.next_order_id.has_value())

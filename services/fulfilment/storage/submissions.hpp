@@ -55,7 +55,7 @@ struct submission_result
     quota left;                    // the quota afterwards; `next_at` says when the next unit is available
 };
 
-// Creates the task and publishes unit_used in one transaction. Only calls for the same buyer and package wait for each
+// Creates the task and publishes homework_submitted in one transaction. Only calls for the same buyer and package wait for each
 // other. Throws `request_error`: the errors of validate_input() and save_task_topic(); not_found for a package that the
 // buyer does not have; conflict for a task_id that is taken, for an attempt beyond three times the day's units, and
 // for a storage quota that is used up. A crash before COMMIT leaves nothing; after COMMIT, a retry with the same input

@@ -5,7 +5,7 @@
 #include "storage/task_leases.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -103,7 +103,7 @@ int flag_unresponsive_workers(db::transaction& tx)
         if (name.empty())
             name = base::to_string(id).substr(0, 8);
         for (const auto& r : tx.exec(select_alert_recipients, id, last_seen)) {
-            events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+            events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
                 "worker/" + base::to_string(id) + "/silent/" + base::to_iso8601(last_seen),
                 say("Reviewer not responding: {worker}"),
                 say("Last seen {when}. Their submissions are now available to other reviewers."),
@@ -122,7 +122,7 @@ void notify_pending_reviews(db::transaction& tx)
 {
     for (const auto& r : tx.exec(claim_review_reminders)) {
         const auto course_id = db::get<std::int64_t>(r, "course_id");
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "work/" + std::to_string(course_id) + "/" +
                 base::to_iso8601(db::get<base::time_point>(r, "told_at")),
             say("Homework is awaiting review"), say("“{course}”: {n} awaiting review"),

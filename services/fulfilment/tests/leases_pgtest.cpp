@@ -21,9 +21,9 @@ TEST_CASE("a late report after the task was reassigned changes nothing, and is a
     CHECK(w.expire_leases() == 1);
     const auto second = w.lease_tasks_as(w.willi).at(0);
     CHECK(second.token > first.token);
-    const auto audited = w.count_outbox_events("audit_noted");
+    const auto audited = w.count_outbox_events("audit_entry_created");
     CHECK(w.send_report(w.wanda, first, report_kind::done, "late").outcome == report_outcome::lost);
-    CHECK(w.count_outbox_events("audit_noted") == std::to_string(std::stoi(audited) + 1));
+    CHECK(w.count_outbox_events("audit_entry_created") == std::to_string(std::stoi(audited) + 1));
     CHECK(w.send_report(w.wanda, second, report_kind::done, "stolen").outcome == report_outcome::lost);
 
     CHECK(w.send_report(w.willi, second, report_kind::done, "good").outcome == report_outcome::accepted);
@@ -32,8 +32,8 @@ TEST_CASE("a late report after the task was reassigned changes nothing, and is a
     CHECK(w.send_report(w.wanda, first, report_kind::done, "good").outcome == report_outcome::ended);
     CHECK(w.send_report(w.willi, second, report_kind::failed, "good").outcome == report_outcome::ended);
     CHECK(w.reload_task(first).said == "good");
-    CHECK(w.count_outbox_events("task_done") == "1");
-    CHECK(w.count_outbox_events("notice_wanted") == "1");
+    CHECK(w.count_outbox_events("task_completed") == "1");
+    CHECK(w.count_outbox_events("notification_requested") == "1");
 }
 
 TEST_CASE("a result that arrives after its lease is accepted once if the task was not reassigned")
@@ -57,7 +57,7 @@ TEST_CASE("a result that arrives after its lease is accepted once if the task wa
     });
     CHECK(w.send_report(w.wanda, both.at(1), report_kind::done, "late").outcome == report_outcome::ended);
     CHECK(w.lease_tasks_as(w.willi).empty());
-    CHECK(w.count_outbox_events("task_done") == "1");
+    CHECK(w.count_outbox_events("task_completed") == "1");
 }
 
 TEST_CASE("a lease that is extended does not run out")
@@ -169,7 +169,7 @@ TEST_CASE("a worker that lets a lease expire and is inactive for two lease perio
     w.advance_time("6 minutes");
     CHECK(silent() == 1);
     CHECK(silent() == 1);
-    CHECK(w.count_outbox_events("notice_wanted") == "1");
+    CHECK(w.count_outbox_events("notification_requested") == "1");
     w.lease_tasks_as(w.wanda);
     CHECK(silent() == 0);
 }

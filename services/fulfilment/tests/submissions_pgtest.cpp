@@ -44,7 +44,7 @@ TEST_CASE(
     CHECK(made == 2);
     CHECK(notified == 62);
     CHECK(w.query_value("select count(*) from fulfilment.tasks") == "2");
-    CHECK(w.count_outbox_events("unit_used") == "2");
+    CHECK(w.count_outbox_events("homework_submitted") == "2");
 }
 
 TEST_CASE("a form that is sent twice uses one unit; a task_id of somebody else's is rejected")
@@ -61,7 +61,7 @@ TEST_CASE("a form that is sent twice uses one unit; a task_id of somebody else's
     const auto boris = w.add_buyer();
     w.sell_package(boris);
     CHECK_THROWS_AS(w.submit_homework(boris, params), site::request_error);
-    CHECK(w.count_outbox_events("unit_used") == "2");
+    CHECK(w.count_outbox_events("homework_submitted") == "2");
 }
 
 TEST_CASE("withdrawing an unclaimed task restores its unit")
@@ -112,7 +112,7 @@ TEST_CASE("a package that was sold keeps its units a day, and stays with its cou
     p.units_a_day = 3;
     save(p);
     save(p); // the same again
-    CHECK(w.count_outbox_events("audit_noted") == "2");
+    CHECK(w.count_outbox_events("audit_entry_created") == "2");
     p.course_id = 6;
     CHECK_THROWS_AS(save(p), site::request_error);
 }

@@ -4,7 +4,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/json_of.hpp"
@@ -153,7 +153,7 @@ void notify_access_granted(db::transaction& tx, const base::uuid& user_id, std::
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notice_wanted n(events::sender::course(course_id), user_id, notification_dedup_key(course_id),
+    events::notification_requested n(events::sender::course(course_id), user_id, notification_dedup_key(course_id),
         say("You have guest access to “{course}”"),
         say("All its videos are unlocked, regardless of your progress on Stepik."),
         {{"course", course_title_or_id(course_id, title)}});
@@ -169,7 +169,7 @@ void notify_pending_invitation(db::transaction& tx, const base::uuid& user_id, s
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notice_wanted asks(events::sender::course(course_id), user_id, notification_dedup_key(course_id),
+    events::notification_requested asks(events::sender::course(course_id), user_id, notification_dedup_key(course_id),
         say("You are invited to “{course}”"),
         say("If you accept, the course videos are unlocked and the author can see your name."),
         {{"course", course_title_or_id(course_id, title)}});

@@ -4,7 +4,7 @@
 // that the author set.
 //
 // Each change is one transaction together with its effects: entitlement_changed for boomstream-grant, one notification
-// to the guest (notice_wanted), and the audit row. A crash before COMMIT leaves nothing; after COMMIT the outbox has
+// to the guest (notification_requested), and the audit row. A crash before COMMIT leaves nothing; after COMMIT the outbox has
 // the events.
 #pragma once
 

@@ -173,12 +173,12 @@ TEST_CASE("a guest has access until the author removes them, and is notified onc
     CHECK(o.query_value(entitled) == anna);
     CHECK(o.invite("anna@example.org", "2090-01-31").status == 303); // again, with an end
     CHECK(o.query_value("select until::text from guests.guests") == "2090-02-01 00:00:00+00");
-    CHECK(o.count_events("notice_wanted") == "1");
+    CHECK(o.count_events("notification_requested") == "1");
     CHECK(o.count_events("entitlement_changed") == "2");
-    CHECK(o.count_events("audit_noted") == "2"); // the audit log outlives deleted accounts
+    CHECK(o.count_events("audit_entry_created") == "2"); // the audit log outlives deleted accounts
     CHECK(
         o.query_value(
-            "select count(*) from guests.outbox where type = 'audit_noted' and body ilike '%anna@%'") == "0");
+            "select count(*) from guests.outbox where type = 'audit_entry_created' and body ilike '%anna@%'") == "0");
 
     const auto page = o.gateway.get(o.clara, "/admin/guests");
     CHECK(page.text.find("anna@example.org") != page.text.npos);
@@ -192,7 +192,7 @@ TEST_CASE("a guest has access until the author removes them, and is notified onc
     CHECK(
         o.query_value(
             "select string_agg(distinct concat(body::json->'data'->>'fact', ' by ', body::json->'data'->>'sender_course_id'), ', ')"
-            " from guests.outbox where type = 'notice_wanted'") == "guest/course/5 by 5");
+            " from guests.outbox where type = 'notification_requested'") == "guest/course/5 by 5");
 }
 
 TEST_CASE("a guest invited before signing up gets access once the account exists")
@@ -205,7 +205,7 @@ TEST_CASE("a guest invited before signing up gets access once the account exists
     o.report_account_change(boris);
     o.report_account_change(boris); // the event comes twice
     CHECK(o.count_events("entitlement_changed") == "1");
-    CHECK(o.count_events("notice_wanted") == "1");
+    CHECK(o.count_events("notification_requested") == "1");
 }
 
 TEST_CASE("an invitation does not reveal accounts: it is pending until accepted or the address is verified")
@@ -222,11 +222,11 @@ TEST_CASE("an invitation does not reveal accounts: it is pending until accepted 
             o.gateway.call(o.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": ")" + email + "\"}");
         CHECK(nlohmann::json::parse(made.text).at("has_account") == false);
     }
-    CHECK(o.query_value("select string_agg(type, ' ') from guests.outbox") == "audit_noted audit_noted");
+    CHECK(o.query_value("select string_agg(type, ' ') from guests.outbox") == "audit_entry_created audit_entry_created");
     CHECK(o.query_value("select count(*) from guests.outbox where body like '%" + id + "%'") == "0");
     o.run_matching_timer();
     o.run_matching_timer();
-    CHECK(o.count_events("notice_wanted") == "1");
+    CHECK(o.count_events("notification_requested") == "1");
     CHECK(o.query_value("select count(*) from guests.v_entitlements") == "0");
     CHECK(o.gateway.call(o.clara, "GET", "/v1/guests").text.find("true") == std::string::npos);
 
@@ -302,7 +302,7 @@ TEST_CASE("an email address entered by another author does not make the account 
     CHECK(o.invite("vera@example.org").status == 303);
     o.run_matching_timer();
     CHECK(o.count_events("entitlement_changed") == "0");
-    CHECK(o.count_events("notice_wanted") == "0");
+    CHECK(o.count_events("notification_requested") == "0");
     o.sql("update accounts.users set email = 'deleted', deleted_at = now() where id = '" + vera + "'");
     o.report_account_change(vera);
     CHECK(
@@ -352,7 +352,7 @@ TEST_CASE("a link admits guests up to its usage limit, and the author sees who j
     CHECK(o.page_contains(anna, path, "You have guest access"));
     CHECK(o.query_value(entitled) == "2");
     CHECK(o.count_events("entitlement_changed") == "2");
-    CHECK(o.count_events("audit_noted") == "3");
+    CHECK(o.count_events("audit_entry_created") == "3");
     CHECK(o.page_contains(o.clara, page, "boris@example.org"));
     CHECK(o.page_contains(o.clara, "/admin/guests", "uses: 2 of 2"));
     CHECK(o.query_value(

@@ -77,7 +77,7 @@ async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::second
         co_await db_.transact(end);
         unsaved_run_.reset();
         if (out.component.empty())
-            metrics::get_gauge("coursegate_canary_good_timestamp_seconds",
+            metrics::get_gauge("coursegate_canary_last_success_timestamp_seconds",
                 "Time of the last successful canary check, from Stepik to an unlocked video")
                 .set(std::chrono::duration<double>(base::now().time_since_epoch()).count());
         if (out.component.empty() && r->lesson_id)

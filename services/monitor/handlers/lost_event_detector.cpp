@@ -41,7 +41,7 @@ std::vector<queue_status> read_queue_depths(amqp::inspector& inside, const std::
 void update_depth_metrics(const queue_status& q)
 {
     const auto set = [&](const char* state, std::int64_t messages) {
-        metrics::get_gauge("coursegate_watched_messages",
+        metrics::get_gauge("coursegate_broker_queue_messages",
             "Queue depth as reported by the broker, even while the consumer is down",
             {{"queue", q.name}, {"state", state}})
             .set(static_cast<double>(messages));

@@ -17,7 +17,7 @@ namespace {
 void update_component_metrics(const std::set<std::string>& broken)
 {
     for (const auto part : status_components)
-        metrics::get_gauge("coursegate_part_works", "Component status (1 or 0), as shown on /status",
+        metrics::get_gauge("coursegate_component_up", "Component status (1 or 0), as shown on /status",
             {{"part", std::string(part)}})
             .set(broken.contains(std::string(part)) ? 0 : 1);
 }
@@ -29,7 +29,7 @@ void update_problem_metrics(const std::vector<faults::fault>& all)
         for (const auto& f : all)
             count += f.kind == &kind ? f.rows : 0;
         metrics::get_gauge(
-            "coursegate_faults", "Current problems reported by the slices", {{"kind", kind.name}})
+            "coursegate_problems", "Current problems reported by the slices", {{"kind", kind.name}})
             .set(static_cast<double>(count));
     }
 }

@@ -31,9 +31,9 @@ constexpr db::statement await_work{"monitor.await_work", R"(
       (data->>'stepik_user_id')::bigint, (data->>'request_id')::uuid
     from monitor.events_between($1, $2, $3, $4)
     join (values ('boomstream-grant.passes', 'lesson_passed'), ('stepik-sync.requests', 'sync_requested'),
-      ('boomstream-grant.orders', 'grant_requested'), ('boomstream-grant.orders', 'grant_revoke_requested'),
-      ('boomstream-grant.orders', 'undo_requested'), ('boomstream-grant.orders', 'audit_requested'),
-      ('boomstream-grant.orders', 'devices_requested'), ('boomstream-grant.orders', 'takeover_requested')) as q (queue, type)
+      ('boomstream-grant.requests', 'grant_requested'), ('boomstream-grant.requests', 'grant_revoke_requested'),
+      ('boomstream-grant.requests', 'undo_requested'), ('boomstream-grant.requests', 'audit_requested'),
+      ('boomstream-grant.requests', 'device_reset_requested'), ('boomstream-grant.requests', 'buyer_import_requested')) as q (queue, type)
       using (type)
     where data->>'backfill' is distinct from 'true' on conflict do nothing)"};
 
@@ -58,7 +58,7 @@ constexpr db::statement record_notified{"monitor.record_notified", R"(
     update monitor.videos v set told_at = (e.data->>'told_at')::timestamptz
     from monitor.events_between($1, $2, $3, $4) e join access.v_grants g on g.user_id = (e.data->>'user_id')::uuid
       and g.course_id = (e.data->>'course_id')::bigint and e.data->'lesson_ids' @> to_jsonb(g.lesson_id)
-    where e.type = 'notice_sent' and v.grant_id = g.grant_id and v.told_at is null)"};
+    where e.type = 'notification_sent' and v.grant_id = g.grant_id and v.told_at is null)"};
 
 constexpr db::statement advance_cursor{
     "monitor.move_in_log", "update monitor.place_in_log set xid = $1::xid8, seq = $2"};

@@ -24,7 +24,7 @@ constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
           where s.stepik_user_id = a.stepik_user_id and d.course_id = a.course_id and d.lesson_id = a.lesson_id
             and d.reason <> 'not_passed')
       when 'stepik-sync.requests' then exists (select from learning.v_sync_requests r where r.request_id = a.request_id)
-      when 'boomstream-grant.orders' then exists (select from access.v_requests r where r.request_id = a.request_id
+      when 'boomstream-grant.requests' then exists (select from access.v_requests r where r.request_id = a.request_id
           and (a.type <> 'undo_requested' or r.kind like 'undone%'))
         or exists (select from access.v_audits r where r.request_id = a.request_id)
         or exists (select from access.v_buyer_requests r where r.request_id = a.request_id)
@@ -61,7 +61,7 @@ constexpr db::statement mark_recovered{"monitor.mark_recovered", R"(
     returning s.user_id, a.course_id)"};
 
 constexpr std::array<std::string_view, 3> traceable_queues{
-    "boomstream-grant.passes", "boomstream-grant.orders", "stepik-sync.requests"};
+    "boomstream-grant.passes", "boomstream-grant.requests", "stepik-sync.requests"};
 
 } // namespace
 

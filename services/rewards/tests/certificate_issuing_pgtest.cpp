@@ -34,7 +34,7 @@ public:
     {
         return query_value(
             "select string_agg(split_part(body::jsonb #>> '{data,fact}', '/', 3), ' ' order by id)"
-            " from rewards.outbox where type = 'notice_wanted' and body::jsonb #>> '{data,user_id}' = " +
+            " from rewards.outbox where type = 'notification_requested' and body::jsonb #>> '{data,user_id}' = " +
             sql_quoted(who.user_id));
     }
     std::string verification_result(const std::string& jws)
@@ -121,7 +121,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
     CHECK(s.certificate_state_of(anna) == "issued");
     CHECK(s.certificate_state_of(nameless) == "earned name");
     CHECK(s.query_number("select count(*) from rewards.certificates") == 2);
-    CHECK(s.count_events("notice_wanted") == 0);
+    CHECK(s.count_events("notification_requested") == 0);
     CHECK(s.count_events("certificate_issued") == 1);
 
     // An earlier graduate who acts is notified, and so is a new one. Duplicate events and the sweep add nothing.
@@ -227,7 +227,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     CHECK(s.verification_result(c.jws) == "genuine");
     s.refund_order(anna, order);
     CHECK(s.verification_result(c.jws) == "withdrawn");
-    CHECK(s.count_events("certificate_withdrawn") == 2);
+    CHECK(s.count_events("certificate_revoked") == 2);
     CHECK_THROWS_AS(s.restore_as_staff(c), site::request_error);
     const auto again = s.add_paid_order(anna, id);
     CHECK(s.verification_result(c.jws) == "genuine");

@@ -80,11 +80,11 @@ TEST_CASE(
     CHECK(s.count_issued() == 0);
     CHECK(s.submit_design_form(s.clara, {{"counted", "2"}, {"tells", "on"}}).status == 303);
     CHECK(s.count_issued() == 2);
-    CHECK(s.query_number("select count(*) from rewards.outbox where type like '%notice_wanted%'") >= 2);
+    CHECK(s.query_number("select count(*) from rewards.outbox where type like '%notification_requested%'") >= 2);
     CHECK(s.query_number("select count(*) from rewards.v_today where kind = 'certificate_issued'") == 2);
-    const auto audited = s.count_events("audit_noted");
+    const auto audited = s.count_events("audit_entry_created");
     CHECK(s.submit_design_form(s.clara, {{"what", "on"}}).status == 303);
-    CHECK(s.count_events("audit_noted") == audited);
+    CHECK(s.count_events("audit_entry_created") == audited);
 
     const images::bitmap dot{1, 1, {0, 0, 0, 255}};
     const auto png = base::to_base64(images::encode_png(dot, images::poster_limits));

@@ -138,7 +138,7 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     for (int click = 0; click < 2; ++click)
         CHECK(s.gateway.post(s.clara, s.page + tries, {{"once", once}}).status == 303);
     CHECK(s.call_api("POST", s.api + tries)["tries_left"] == 3);
-    CHECK(s.count_events("notice_wanted") == 2);
+    CHECK(s.count_events("notification_requested") == 2);
     CHECK(s.call_api("POST", s.api + "/takers/" + base::to_string(s.add_student().user_id) +
                                  "/tries")["error"] == "not_found");
     const auto heir = s.add_student();

@@ -161,7 +161,7 @@ public:
         return transact([&](db::transaction& tx) { return list_user_certificates(tx, who.user_id); }).at(0);
     }
 
-    // How many events wait in the outbox: "notice_wanted".
+    // How many events wait in the outbox: "notification_requested".
     std::int64_t count_events(const std::string& name)
     {
         return query_number("select count(*) from rewards.outbox where type like '%" + name + "%'");

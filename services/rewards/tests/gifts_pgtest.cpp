@@ -5,7 +5,7 @@
 #include "storage/gifts/rule_processing.hpp"
 #include "tests/fixture.hpp"
 
-#include "coursegate/events/gift_answered.hpp"
+#include "coursegate/events/gift_status_changed.hpp"
 #include "coursegate/site/mustache.hpp"
 #include "coursegate/site/request_error.hpp"
 
@@ -113,7 +113,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     s.sql("update telegram.gift_lists set balance = 44");
     for (int press = 0; press < 2; ++press)
         CHECK(s.gateway.post(s.clara, "/admin/gifts", form).status == 303);
-    CHECK(s.count_events("gift_wanted") == 2);
+    CHECK(s.count_events("gift_requested") == 2);
 
     // Unknown counts as spent, and the page and the API say so in the same words.
     s.set_pending_purchase_outcomes("unknown", "unknown");
@@ -169,7 +169,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     press(one);
     second.join();
     CHECK(refusals == 1);
-    CHECK(s.count_events("gift_wanted") == 3);
+    CHECK(s.count_events("gift_requested") == 3);
 }
 
 TEST_CASE("a gift counts for the next account of its recipient")

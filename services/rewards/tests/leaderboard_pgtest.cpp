@@ -124,7 +124,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(s.gateway.post(s.clara, "/admin/rewards/places/5", {{"on", "1"}}).status == 400);
     for (int again = 0; again < 2; ++again)
         CHECK(s.gateway.post(s.clara, "/admin/rewards/places/5", {{"on", "yes"}}).status == 303);
-    CHECK(s.count_events("audit_noted") == 1);
+    CHECK(s.count_events("audit_entry_created") == 1);
     CHECK(s.ranks_of(me)[0]["points"] == 10); // also while the cache is empty
     s.refresh_scores();
 

@@ -20,7 +20,7 @@ void read_relay_settings(runtime::environment& env, stage_settings& s)
         "");
     if (s.origin_rtmp_url.empty())
         s.origin_rtmp_url = "rtmp://" + host_from_url(s.origin_url) + "/live";
-    s.max_browser_streams = static_cast<int>(env.integer("FILMINGS_AT_ONCE",
+    s.max_browser_streams = static_cast<int>(env.integer("MAX_BROWSER_STREAMS",
         "maximum number of concurrent browser streams; each runs one ffmpeg process", 0, 100, 4));
 }
 
@@ -31,7 +31,7 @@ stage_settings read_stage_settings(runtime::environment& env)
     stage_settings s;
     s.inner = site::read_inner_settings(env);
     s.gate_port = static_cast<int>(
-        env.integer("GATE_PORT", "port for callbacks from the origin and edge servers", 0, 65'535, 8103));
+        env.integer("MEDIA_CALLBACK_PORT", "port for callbacks from the origin and edge servers", 0, 65'535, 8103));
     s.media_token = env.secret("MEDIA_TOKEN", "secret shared by stage and the origin and edge servers");
     s.devices_per_ticket = static_cast<int>(env.integer("DEVICES_PER_TICKET",
         "maximum number of devices that can watch a live stream at once per ticket", 1, 10, 1));
@@ -48,7 +48,7 @@ stage_settings read_stage_settings(runtime::environment& env)
     s.recording_min_free_percent = static_cast<int>(env.integer("RECORDING_MIN_FREE_PERCENT",
         "minimum free disk space in MEDIA_DIR; below it, recording pauses and the stream continues", 0, 100,
         10));
-    s.recording_keep_days = static_cast<int>(env.integer("RECORDING_KEEP_DAYS",
+    s.recording_keep_days = static_cast<int>(env.integer("RECORDING_RETENTION_DAYS",
         "how long a recording is kept after the last access to it expires", 0, 3650, 30));
     s.upload_field =
         env.text("BOOMSTREAM_UPLOAD_FIELD", "name of the file field in the Boomstream upload form", "file");

@@ -22,7 +22,7 @@ std::unique_ptr<http::server> make_media_server(
     http::server_settings s;
     s.host = daemon.configuration().admin_host;
     s.port = settings.gate_port;
-    s.set_by = "HOST, GATE_PORT";
+    s.set_by = "HOST, MEDIA_CALLBACK_PORT";
     s.body_limit = http::unchecked_body;
     s.metrics_name = "gate";
     s.access_log = false;

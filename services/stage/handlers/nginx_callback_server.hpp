@@ -1,4 +1,4 @@
-// The listener on GATE_PORT, which only the origin and the edges call (media/origin.conf, media/edge.conf).
+// The listener on MEDIA_CALLBACK_PORT, which only the origin and the edges call (media/origin.conf, media/edge.conf).
 #pragma once
 
 #include "handlers/context.hpp"

@@ -17,7 +17,7 @@ struct wiring
     runtime::slice_daemon& daemon; // for timers and subscriptions
     const context& ctx;
     std::vector<site::inner_route> routes{}; // behind web-gateway, as slice.json lists them
-    std::vector<http::route> media_routes{}; // on GATE_PORT; see nginx_callback_server.hpp
+    std::vector<http::route> media_routes{}; // on MEDIA_CALLBACK_PORT; see nginx_callback_server.hpp
     std::vector<std::shared_ptr<async::component>>
         workers{}; // starts before both servers, and stops after them
 

@@ -13,7 +13,7 @@ void record_tick_metrics(const schedule_report& report)
     static auto& leads =
         metrics::get_gauge("coursegate_stepik_leader", "1 if this instance is the scheduler leader");
     static auto& again = metrics::get_counter(
-        "coursegate_stepik_pages_again_total", "Gradebook pages rescheduled after a failure or timeout");
+        "coursegate_stepik_page_retries_total", "Gradebook pages rescheduled after a failure or timeout");
     static auto& readings =
         metrics::get_counter("coursegate_stepik_polls_total", "Scheduled polls of individual students");
     if (report.is_leader != (leads.value() > 0))

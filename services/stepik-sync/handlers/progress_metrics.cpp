@@ -29,7 +29,7 @@ void record_row_metrics(
             "coursegate_stepik_passes_total", "Passed lessons detected", {{"source", source}})
             .increment(static_cast<double>(saved.passes.size()));
     static auto& saving = metrics::get_histogram(
-        "coursegate_stepik_saved_seconds", "Time from receiving a gradebook response to committing it");
+        "coursegate_stepik_commit_seconds", "Time from receiving a gradebook response to committing it");
     saving.observe(since_last_byte);
 }
 

@@ -1,7 +1,7 @@
 #include "storage/token_store.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -130,7 +130,7 @@ async::task<void> token_store::discard_tokens_and_notify(const stored_tokens& to
         for (const auto& row :
             tx.exec(discard_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refreshes))
         {
-            events::notice_wanted notification(events::sender::reply(), db::get<base::uuid>(row, "user_id"),
+            events::notification_requested notification(events::sender::reply(), db::get<base::uuid>(row, "user_id"),
                 "stepik-connection/" + base::to_string(tokens.connection_id),
                 texts::say("Reconnect your Stepik account"),
                 texts::say(

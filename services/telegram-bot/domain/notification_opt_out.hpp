@@ -1,7 +1,7 @@
 // Decides how a notification offers its reader to get no more of its kind.
 #pragma once
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <string_view>
 

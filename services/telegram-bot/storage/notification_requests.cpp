@@ -51,16 +51,16 @@ constexpr db::statement erase_abandoned{"telegram.erase_abandoned_requests", R"(
     where n.notice_id = w.notice_id and n.channel = 'email' and n.state = 'waiting' and w.wanted is not null
       and not exists (select from telegram.mail_queue where letter_id = n.notice_id))"};
 
-events::notice_wanted read_requested_event(const pqxx::row& r)
+events::notification_requested read_requested_event(const pqxx::row& r)
 {
     events::envelope around;
     around.data = db::get<std::string>(r, "wanted");
-    return events::unwrap<events::notice_wanted>(around).value();
+    return events::unwrap<events::notification_requested>(around).value();
 }
 
 } // namespace
 
-void save_notification_request(db::transaction& tx, const events::notice_wanted& what)
+void save_notification_request(db::transaction& tx, const events::notification_requested& what)
 {
     const auto data = events::wrap("telegram-bot", what).data;
     if (tx.exec(insert_request, what.user_id, what.fact, data, what.about_user_id).affected_rows() > 0)
@@ -75,7 +75,7 @@ std::vector<notification_request> list_pending_requests(db::transaction& tx, con
     return out;
 }
 
-std::optional<events::notice_wanted> find_request_of(db::transaction& tx, const base::uuid& notification_id)
+std::optional<events::notification_requested> find_request_of(db::transaction& tx, const base::uuid& notification_id)
 {
     const auto rows = tx.exec(select_request_of, notification_id);
     return rows.empty() ? std::nullopt : std::optional(read_requested_event(rows[0]));
@@ -86,13 +86,13 @@ void erase_abandoned_requests(db::transaction& tx)
     tx.exec(erase_abandoned);
 }
 
-void drop_notification_request(db::transaction& tx, const events::notice_wanted& what, const std::string& why)
+void drop_notification_request(db::transaction& tx, const events::notification_requested& what, const std::string& why)
 {
     tx.exec(update_dropped, what.user_id, what.fact, why);
 }
 
 void link_request_to_notification(
-    db::transaction& tx, const events::notice_wanted& what, const base::uuid& notification_id)
+    db::transaction& tx, const events::notification_requested& what, const base::uuid& notification_id)
 {
     tx.exec(update_notified, what.user_id, what.fact, notification_id);
 }

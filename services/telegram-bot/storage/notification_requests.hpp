@@ -5,7 +5,7 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <string>
 #include <vector>
@@ -13,22 +13,22 @@
 namespace coursegate::telegram_bot {
 
 // Changes nothing if the fact is already stored.
-void save_notification_request(db::transaction& tx, const events::notice_wanted& what);
+void save_notification_request(db::transaction& tx, const events::notification_requested& what);
 
 struct notification_request
 {
-    events::notice_wanted event;
+    events::notification_requested event;
     bool tried_telegram = false; // Telegram was tried and rejected the notification
 };
 // The oldest first.
 std::vector<notification_request> list_pending_requests(db::transaction& tx, const base::uuid& user_id);
 void drop_notification_request(
-    db::transaction& tx, const events::notice_wanted& what, const std::string& why);
+    db::transaction& tx, const events::notification_requested& what, const std::string& why);
 void link_request_to_notification(
-    db::transaction& tx, const events::notice_wanted& what, const base::uuid& notification_id);
+    db::transaction& tx, const events::notification_requested& what, const base::uuid& notification_id);
 
 // The request behind a notification that has not ended yet; nullopt if there is none.
-std::optional<events::notice_wanted> find_request_of(db::transaction& tx, const base::uuid& notification_id);
+std::optional<events::notification_requested> find_request_of(db::transaction& tx, const base::uuid& notification_id);
 // Erases the texts and files of emails that left the queue without an outcome, because SMTP_URL was removed.
 void erase_abandoned_requests(db::transaction& tx);
 

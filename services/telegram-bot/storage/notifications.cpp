@@ -3,7 +3,7 @@
 #include "storage/notification_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_sent.hpp"
+#include "coursegate/events/notification_sent.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <algorithm>
@@ -119,14 +119,14 @@ constexpr db::statement count_waiting{"telegram.count_waiting",
     "select (select count(*) from telegram.openings where notice_id is null and dropped is null) as openings,"
     " (select count(*) from telegram.notices where state in ('waiting', 'sending')) as notices"};
 
-// Publishes notice_sent for these notifications, in the transaction that marks them as delivered.
+// Publishes notification_sent for these notifications, in the transaction that marks them as delivered.
 std::vector<notification_delays> publish_sent_events(
     db::transaction& tx, const std::vector<base::uuid>& notifications)
 {
     std::vector<notification_delays> out;
     std::vector<events::envelope> all;
     for (const auto& r : tx.exec(select_delivered, notifications)) {
-        events::notice_sent e;
+        events::notification_sent e;
         e.notice_id = get<base::uuid>(r, "notice_id");
         e.user_id = get<base::uuid>(r, "user_id");
         e.channel = get<std::string>(r, "channel");

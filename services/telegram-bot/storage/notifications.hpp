@@ -114,7 +114,7 @@ delivery_results collect_delivery_results(db::transaction& tx);
 
 // The email's current address; nullopt if the account is gone or wants no more emails.
 std::optional<std::string> find_recipient_email(db::transaction& tx, const base::uuid& notification_id);
-// Stores an email's outcome with its notification, and publishes notice_sent if the email was sent.
+// Stores an email's outcome with its notification, and publishes notification_sent if the email was sent.
 std::vector<notification_delays> record_email_outcome(
     db::transaction& tx, const base::uuid& notification_id, mail::final_status how);
 

@@ -71,7 +71,7 @@ bool is_follow_up(const unsolicited_notification& n, const pqxx::row& status)
 
 } // namespace
 
-std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notice_wanted& n)
+std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notification_requested& n)
 {
     if (n.sender_course_id)
         return unsolicited_notification{n.user_id, n.fact, *n.sender_course_id, unsolicited_kind::offer};

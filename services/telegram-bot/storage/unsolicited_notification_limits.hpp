@@ -7,7 +7,7 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -43,9 +43,9 @@ struct admission
 admission check_sender_limits(db::transaction& tx, const unsolicited_notification& n);
 
 // Returns nullopt if no limit applies: the notification names no course, is a reply, or goes to the course's staff.
-std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notice_wanted& n);
+std::optional<unsolicited_notification> as_unsolicited(db::transaction& tx, const events::notification_requested& n);
 
-// The token that blocks the senders of an unsolicited notice_wanted; nullopt for any other notification.
+// The token that blocks the senders of an unsolicited notification_requested; nullopt for any other notification.
 std::optional<base::uuid> find_block_token(db::transaction& tx, const base::uuid& notification_id);
 
 // Whether the user has blocked the course or one of its authors.

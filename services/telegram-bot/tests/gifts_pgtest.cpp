@@ -46,7 +46,7 @@ struct gift_fixture : sandbox_fixture
             {{"target", "telegram"}, {"kind", kind}, {"path", "/" + method}, {"count", 1}, {"millis", 1000},
                 {"retry_after", 3600}}); // run_timers() ends the pause
     }
-    events::gift_wanted make_gift_request(std::int64_t who, const std::string& gift = "7")
+    events::gift_requested make_gift_request(std::int64_t who, const std::string& gift = "7")
     {
         const auto user =
             query_value("select id from accounts.users where telegram_id = " + std::to_string(who));
@@ -54,26 +54,26 @@ struct gift_fixture : sandbox_fixture
             base::new_uuid(), "main", base::parse_uuid(user).value(), std::nullopt, gift, 15, "Well done"};
     }
     // Both instances receive the event at once. Returns the call's state and reason.
-    std::string send_gift(const events::gift_wanted& e)
+    std::string send_gift(const events::gift_requested& e)
     {
         using namespace boost::asio::experimental::awaitable_operators;
         const gift_context a{first.ctx, first.telegram, ceiling}, b{second.ctx, second.telegram, ceiling};
-        const on_gift_wanted on_a{a}, on_b{b};
+        const on_gift_requested on_a{a}, on_b{b};
         events::message_context context;
         testkit::run(loop, [&] { return on_a(e, context) && on_b(e, context); });
         return gift_call_state(e);
     }
     // For a gift that is paid although its response is lost: a slower second instance might find the payment in the
     // list.
-    std::string send_from_one_instance(const events::gift_wanted& e)
+    std::string send_from_one_instance(const events::gift_requested& e)
     {
         const gift_context ctx{first.ctx, first.telegram, ceiling};
-        const on_gift_wanted on_wanted{ctx};
+        const on_gift_requested on_wanted{ctx};
         events::message_context context;
         testkit::run(loop, [&] { return on_wanted(e, context); });
         return gift_call_state(e);
     }
-    std::string gift_call_state(const events::gift_wanted& e)
+    std::string gift_call_state(const events::gift_requested& e)
     {
         return query_value(
             "select trim(state || ' ' || reason) from telegram.v_gift_calls where purchase_id = '" +
@@ -110,7 +110,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
                behind = s.make_gift_request(ann), late = s.make_gift_request(bob);
     CHECK(s.send_gift(plain) == "done");
     CHECK(s.send_gift(plain) == "done");
-    CHECK(s.count_events("gift_answered") == 1);
+    CHECK(s.count_events("gift_status_changed") == 1);
 
     // The transaction of the first gift must not settle the second.
     s.fail_once("drop");
@@ -165,7 +165,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     s.sql("update telegram.bots set stars_read = 0");
     testkit::run(s.loop, [&] { return reconcile_star_payments(s.first.ctx, s.first.telegram); });
     CHECK(s.query_number("select stars_read from telegram.bots") == 5);
-    CHECK(s.count_events("stars_paid") + s.count_events("stars_answered") == 0);
+    CHECK(s.count_events("stars_paid") + s.count_events("stars_request_completed") == 0);
 
     CHECK(s.query_number("select count(*) from telegram.v_personal_data") == 7);
     s.sql("delete from accounts.users where telegram_id = 7000000002;"

@@ -96,7 +96,7 @@ public:
         e.wanted_at = e.confirmed_at = base::now();
         events::subscriptions subs;
         subscribe_notifications(subs, ctx);
-        const auto* entry = subs.find("telegram-bot.notices", "grant_issued", 1);
+        const auto* entry = subs.find("telegram-bot.notifications", "grant_issued", 1);
         REQUIRE(entry);
         events::message_context context;
         context.envelope = events::wrap("boomstream-grant", e);

@@ -1,4 +1,4 @@
-// Notifications requested by other daemons (notice_wanted).
+// Notifications requested by other daemons (notification_requested).
 #include "notification_fixture.hpp"
 
 #include "handlers/delivery/cleanup_and_backlog_metrics.hpp"
@@ -8,7 +8,7 @@
 #include "storage/unsolicited_notification_limits.hpp"
 
 #include "coursegate/events/attachment.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;
@@ -22,20 +22,20 @@ constexpr auto text = "{address} returned 410 Gone, so it no longer accepts even
 
 struct request_fixture : notification_fixture
 {
-    events::notice_wanted make_event(const std::string& fact = "webhook_off/1") const
+    events::notification_requested make_event(const std::string& fact = "webhook_off/1") const
     {
-        events::notice_wanted n(
+        events::notification_requested n(
             events::sender::school(), anna, fact, heading, text, {{"address", "https://a.example.org/<x>"}});
         n.set_link("/admin/webhooks/1", "View webhook");
         return n;
     }
 
     // Delivers the event as the queue does. Returns the dead-letter reason; empty if it was accepted.
-    std::string deliver_event(const events::notice_wanted& n)
+    std::string deliver_event(const events::notification_requested& n)
     {
         events::subscriptions subs;
         subscribe_notifications(subs, ctx);
-        const auto* entry = subs.find("telegram-bot.notices", "notice_wanted", 1);
+        const auto* entry = subs.find("telegram-bot.notifications", "notification_requested", 1);
         REQUIRE(entry);
         events::message_context context;
         context.envelope = events::wrap("web-gateway", n);
@@ -43,7 +43,7 @@ struct request_fixture : notification_fixture
         run_on_loop([&]() -> async::task<void> { reason = (co_await entry->handler(context)).reason(); });
         return reason;
     }
-    void request_notification(const events::notice_wanted& n)
+    void request_notification(const events::notification_requested& n)
     {
         REQUIRE(deliver_event(n).empty());
         notify_due_students();
@@ -108,7 +108,7 @@ TEST_CASE("a notification requested twice is sent once", "[with-all]")
     d.request_notification(d.make_event());
     d.request_notification(d.make_event("webhook_off/2"));
     CHECK(d.count_messages() == 2);
-    CHECK(d.count_rows("telegram.outbox") == 0); // notice_sent is about videos
+    CHECK(d.count_rows("telegram.outbox") == 0); // notification_sent is about videos
     CHECK(
         d.query_value(
             "select string_agg(coalesce(left(wanted, 1), '-'), '' order by fact) from telegram.wanted_notices") ==
@@ -376,7 +376,7 @@ TEST_CASE("a topic that is off silences both channels, and nothing silences a re
     if (GENERATE(false, true))
         d.sql("update accounts.users set telegram_id = null");
     const auto count_after = [&](const std::string& topic) {
-        events::notice_wanted n(events::sender::reply(), d.anna, topic, heading, heading);
+        events::notification_requested n(events::sender::reply(), d.anna, topic, heading, heading);
         n.topic = topic;
         n.urgent = topic == "events";
         d.request_notification(n);
@@ -515,7 +515,7 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     d.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values ('" + author + "', 'author', 5)");
     const auto arrives = [&](events::sender from) {
-        events::notice_wanted n(from, d.anna, base::to_string(base::new_uuid()), heading, heading);
+        events::notification_requested n(from, d.anna, base::to_string(base::new_uuid()), heading, heading);
         n.course_id = 5;
         n.urgent = true;
         const int before = d.count_messages();
@@ -559,7 +559,7 @@ TEST_CASE("a guest gets a ticket to a second event, but no second invitation", "
     const auto arrives = [&](const std::string& fact) {
         const int before = d.count_messages();
         d.request_notification(
-            events::notice_wanted(events::sender::course(5), d.anna, fact, heading, heading));
+            events::notification_requested(events::sender::course(5), d.anna, fact, heading, heading));
         return d.count_messages() > before;
     };
     CHECK(arrives("tickets/1/made/1"));
@@ -577,7 +577,7 @@ TEST_CASE("a guest hears of a cancellation although the sender has reached the d
         const int before = d.count_messages();
         for (int i = 0; i < 5; ++i)
             d.request_notification(
-                events::notice_wanted(from, d.anna, std::to_string(i) + suffix, heading, heading));
+                events::notification_requested(from, d.anna, std::to_string(i) + suffix, heading, heading));
         return d.count_messages() - before;
     };
     int updates = 0;
@@ -658,7 +658,7 @@ TEST_CASE("a support reply goes to the chat of the question regardless of settin
     select gen_random_uuid(), question_id, n, n = 2, (array['Why a.test?', '<See> https://a.test'])[n]
     from accounts.questions, generate_series(1, 2) n)");
     d.start_quiet_hours();
-    events::notice_wanted n(events::sender::school(), d.anna,
+    events::notification_requested n(events::sender::school(), d.anna,
         "question/" + d.query_value("select message_id from accounts.question_messages where is_answer"),
         "Your question has been answered", "If anything is still unclear, reply in the same conversation.");
     n.urgent = true;

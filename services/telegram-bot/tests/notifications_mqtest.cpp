@@ -1,10 +1,10 @@
-// From grant_issued in the queue to notice_sent at the broker, with the daemon's own parts.
+// From grant_issued in the queue to notification_sent at the broker, with the daemon's own parts.
 #include "notification_fixture.hpp"
 
 #include "coursegate/amqp/consumer.hpp"
 #include "coursegate/amqp/publisher.hpp"
 #include "coursegate/amqp/queue_inspector.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/relay.hpp"
 #include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/broker.hpp"
@@ -47,7 +47,7 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
         s.add_grant(e.user_id, e.lesson_id);
         messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("boomstream-grant", e)));
     }
-    events::notice_wanted wanted(
+    events::notification_requested wanted(
         events::sender::school(), s.anna, "test/1", "Signing secret", "View webhook");
     messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("web-gateway", wanted)));
     wanted.heading = "Nobody translated this";
@@ -70,7 +70,7 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
             30s, [&] { return s.count_rows("telegram.messages") == students + 1; });
         CHECK(written);
         amqp::inspector staff(broker.settings());
-        const auto dead = broker.prefix() + ".telegram-bot.notices.dead";
+        const auto dead = broker.prefix() + ".telegram-bot.notifications.dead";
         const bool refused =
             co_await testkit::eventually_async(30s, [&] { return staff.queue_depth(dead).value_or(0) == 1; });
         CHECK(refused);

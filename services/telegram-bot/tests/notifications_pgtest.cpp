@@ -7,7 +7,7 @@
 #include "storage/sender_identities.hpp"
 
 #include "coursegate/events/lesson_passed.hpp"
-#include "coursegate/events/sign_in_link_given.hpp"
+#include "coursegate/events/sign_in_link_issued.hpp"
 #include "coursegate/runtime/account_hooks.hpp"
 
 #include <nlohmann/json.hpp>
@@ -42,7 +42,7 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
 
     s.simulate_send_outcome("sent");
     CHECK(s.query_value("select lesson_id || ' ' || channel from telegram.v_notices") == "501 telegram");
-    REQUIRE(s.count_rows("telegram.outbox where type = 'notice_sent'") == 1);
+    REQUIRE(s.count_rows("telegram.outbox where type = 'notification_sent'") == 1);
     const auto event = nlohmann::json::parse(s.query_value("select body from telegram.outbox"));
     CHECK(event["data"]["user_id"] == base::to_string(s.anna));
     CHECK(event["data"]["lesson_ids"] == nlohmann::json{501});
@@ -81,7 +81,7 @@ TEST_CASE("course completion is announced once to a student whose videos were al
         e.backfill = is_old;
         events::subscriptions subs;
         subscribe_notifications(subs, s.ctx);
-        const auto* entry = subs.find("telegram-bot.notices", "lesson_passed", 1);
+        const auto* entry = subs.find("telegram-bot.notifications", "lesson_passed", 1);
         REQUIRE(entry);
         events::message_context context;
         context.envelope = events::wrap("stepik-sync", e);
@@ -456,11 +456,11 @@ TEST_CASE("the account owner is notified immediately and once when staff create 
 {
     notification_fixture s;
     s.sql("update accounts.users set notice_telegram = false, quiet_from = '00:00', quiet_to = '23:59'");
-    events::sign_in_link_given e;
+    events::sign_in_link_issued e;
     e.user_id = s.anna;
     events::subscriptions subs;
     subscribe_notifications(subs, s.ctx);
-    const auto* entry = subs.find("telegram-bot.notices", "sign_in_link_given", 1);
+    const auto* entry = subs.find("telegram-bot.notifications", "sign_in_link_issued", 1);
     REQUIRE(entry);
     events::message_context context;
     context.envelope = events::wrap("web-gateway", e);

@@ -49,8 +49,8 @@ struct payment_fixture : sandbox_fixture
     // The link, once the bot has made it.
     async::task<std::string> create_invoice(instance& by, const char* payment)
     {
-        const events::stars_invoice_wanted event{base::parse_uuid(payment).value(), "main", "Drawing", 250};
-        const auto done = co_await deliver_event<on_stars_invoice_wanted>(by, event);
+        const events::stars_invoice_requested event{base::parse_uuid(payment).value(), "main", "Drawing", 250};
+        const auto done = co_await deliver_event<on_stars_invoice_requested>(by, event);
         CHECK(done.what() == events::verdict::kind::ack);
         co_return query_value(
             "select link from telegram.v_star_invoices where payment_id = '" + std::string(payment) + "'");
@@ -127,11 +127,11 @@ TEST_CASE("a missed payment is found in Telegram's transactions and refunded onc
         CHECK(t.query_value("select charge_id from telegram.star_payments") == charge);
         CHECK(t.query_number("select stars_read from telegram.bots") == 1);
 
-        const events::stars_refund_wanted event{charge, base::new_uuid()};
+        const events::stars_refund_requested event{charge, base::new_uuid()};
         for (int i = 0; i < 2; ++i) {
             t.sql(
                 "update telegram.star_payments set returned_at = null"); // as a crash before COMMIT leaves it
-            const auto done = co_await t.deliver_event<on_stars_refund_wanted>(bot, event);
+            const auto done = co_await t.deliver_event<on_stars_refund_requested>(bot, event);
             CHECK(done.what() == events::verdict::kind::ack);
             CHECK(t.query_number(
                       "select count(returned_at) from telegram.star_payments where refusal = ''") == 1);

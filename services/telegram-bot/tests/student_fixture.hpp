@@ -207,7 +207,7 @@ public:
     {
         events::message_context context;
         context.envelope = events::wrap("stepik-sync", e);
-        const auto* entry = subs_.find("telegram-bot.notices", "sync_completed", 1);
+        const auto* entry = subs_.find("telegram-bot.notifications", "sync_completed", 1);
         REQUIRE(entry != nullptr);
         context.handler = entry->handler_name;
         run_on_loop([&]() -> async::task<void> {

@@ -67,10 +67,10 @@ void audit_download(db::transaction& tx, const actor& by, std::string_view what,
         write_audit(tx, by, what, target, nullptr, after);
 }
 
-void write_remote_audit(db::transaction& tx, const std::string& message_id, const events::audit_noted& e,
+void write_remote_audit(db::transaction& tx, const std::string& message_id, const events::audit_entry_created& e,
     const std::string& daemon)
 {
-    if (outbox::is_first_delivery(tx, "web_gateway.on_audit_noted", message_id))
+    if (outbox::is_first_delivery(tx, "web_gateway.on_audit_entry_created", message_id))
         tx.exec(insert_remote_audit, e.who, e.on_behalf_of, e.what, e.target, e.before, e.after, e.why,
             e.request_id.value_or(""), e.address, e.api_key_id, e.through, e.done_at, daemon);
 }

@@ -4,11 +4,11 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/audit_requested.hpp"
-#include "coursegate/events/devices_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
 #include "coursegate/events/grant_requested.hpp"
 #include "coursegate/events/grant_revoke_requested.hpp"
 #include "coursegate/events/sync_requested.hpp"
-#include "coursegate/events/takeover_requested.hpp"
+#include "coursegate/events/buyer_import_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <nlohmann/json.hpp>
@@ -159,7 +159,7 @@ base::uuid request_more_devices(db::transaction& tx, const actor& by, const base
     if (!lesson_to_check)
         write_audit(tx, by, "devices.give", audit_user_name(user_id) + "/" + course_audit_target(course_id),
             nullptr, nlohmann::json{{"request_id", base::to_string(o.request_id)}});
-    events::devices_requested e;
+    events::device_reset_requested e;
     e.request_id = o.request_id;
     e.user_id = user_id;
     e.course_id = course_id;
@@ -178,7 +178,7 @@ void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& u
     o.user_id = user_id;
     o.lesson_id = lesson_id;
     write_request(tx, o, "waits");
-    events::devices_requested e;
+    events::device_reset_requested e;
     e.request_id = o.request_id;
     e.user_id = user_id;
     e.course_id = course_id;
@@ -193,7 +193,7 @@ base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64
     auto o = new_request(by, "takeover", course_id);
     o.user_id = user_id;
     write_request(tx, o);
-    events::takeover_requested e;
+    events::buyer_import_requested e;
     e.request_id = o.request_id;
     e.course_id = course_id;
     e.wish = keeps_what_is_open ? "keep" : "rules";
@@ -213,7 +213,7 @@ base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int6
     write_request(tx, o);
     write_audit(tx, by, "buyer.leave_alone", course_audit_target(course_id), nullptr,
         nlohmann::json{{"request_id", base::to_string(o.request_id)}});
-    events::takeover_requested e;
+    events::buyer_import_requested e;
     e.request_id = o.request_id;
     e.course_id = course_id;
     e.wish = "leave";

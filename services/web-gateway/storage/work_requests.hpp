@@ -50,7 +50,7 @@ base::uuid request_more_devices(db::transaction& tx, const actor& by, const base
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_check = {});
 
 // The student is at a lesson that may wait in line behind other grants: its call to Boomstream is to go
-// first. Travels as devices_requested with the lesson, at most once in 5 s. A lost request costs only time.
+// first. Travels as device_reset_requested with the lesson, at most once in 5 s. A lost request costs only time.
 void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id);
 

@@ -6,7 +6,7 @@
 
 #include "coursegate/events/grant_issued.hpp"
 #include "coursegate/events/lesson_passed.hpp"
-#include "coursegate/events/notice_sent.hpp"
+#include "coursegate/events/notification_sent.hpp"
 #include "coursegate/site/csv_writer.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/testkit/avoid_midnight.hpp"
@@ -295,7 +295,7 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         CHECK_FALSE(has(seen->data, "anna@"));
 
         // So does the notification that tells the student of it.
-        events::notice_sent notification;
+        events::notification_sent notification;
         notification.notice_id = base::new_uuid();
         notification.user_id = base::parse_uuid(s.boris).value();
         notification.channel = "telegram";

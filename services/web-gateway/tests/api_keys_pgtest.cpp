@@ -150,7 +150,7 @@ TEST_CASE("the owner of a key in use is notified once before it expires")
     o.g.run(notify);
     o.g.run(notify);
     CHECK(ending == 1);
-    CHECK(o.g.count_rows("accounts.outbox where type = 'notice_wanted'") == 1);
+    CHECK(o.g.count_rows("accounts.outbox where type = 'notification_requested'") == 1);
 }
 
 // Every operation of the API, as openapi.yaml has it: with all scopes but its own an admin's key is

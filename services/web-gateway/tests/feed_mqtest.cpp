@@ -59,7 +59,7 @@ TEST_CASE("whatever is published ends in the event log once")
     amqp::publisher publisher(loop.get_executor(), broker.settings(), topology);
     on_event handler(loop.get_executor(), pool);
     events::subscriptions subscriptions;
-    subscriptions.on_any("web-gateway.feed", "web_gateway.on_event",
+    subscriptions.on_any("web-gateway.event-log", "web_gateway.on_event",
         [&](events::message_context& context) { return handler.handle(context); });
     amqp::consumer consumer(loop.get_executor(), broker.settings(), topology, subscriptions, publisher);
 
@@ -80,7 +80,7 @@ TEST_CASE("whatever is published ends in the event log once")
         auto unknown = lesson_passed_event(1000);
         unknown.type = "lesson_applauded";
         amqp::copy odd;
-        odd.queue = broker.settings().prefix + ".web-gateway.feed";
+        odd.queue = broker.settings().prefix + ".web-gateway.event-log";
         odd.message_id = base::to_string(unknown.id);
         odd.body = unknown.serialize();
         const auto taken = co_await publisher.publish_copy(odd);
@@ -104,11 +104,11 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
     amqp::publisher publisher(loop.get_executor(), broker.settings(), topology);
     async::thread_pool threads({"test", 1, 4});
     dead_letters parked(broker.settings(), threads);
-    CHECK(dead_letters::is_known_queue("web-gateway.feed"));
-    CHECK_FALSE(dead_letters::is_known_queue("web-gateway.feed.dead"));
+    CHECK(dead_letters::is_known_queue("web-gateway.event-log"));
+    CHECK_FALSE(dead_letters::is_known_queue("web-gateway.event-log.dead"));
     std::vector<std::string> back; // the ids of those that came again
     events::subscriptions subscriptions;
-    subscriptions.on_any("web-gateway.feed", "test.on_any",
+    subscriptions.on_any("web-gateway.event-log", "test.on_any",
         [&](events::message_context& context) -> async::task<events::verdict> {
             back.push_back(context.message_id().substr(35));
             co_return events::verdict::ack();
@@ -125,7 +125,7 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         CHECK(nothing.empty());
         const auto put_aside = [&](int number, const std::string& reason) -> async::task<void> {
             amqp::copy c;
-            c.queue = broker.settings().prefix + ".web-gateway.feed.dead";
+            c.queue = broker.settings().prefix + ".web-gateway.event-log.dead";
             auto event = lesson_passed_event(number);
             event.id = base::parse_uuid(numbered_uuid(number)).value();
             c.message_id = base::to_string(event.id);
@@ -148,9 +148,9 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         while ((queues.empty() || queues[0].second != 6) && std::chrono::steady_clock::now() < until)
             queues = co_await parked.list();
         REQUIRE(queues.size() == 1);
-        CHECK(queues[0].first == "web-gateway.feed");
+        CHECK(queues[0].first == "web-gateway.event-log");
         CHECK(queues[0].second == 6);
-        const std::string queue = "web-gateway.feed";
+        const std::string queue = "web-gateway.event-log";
         const auto find = [&](std::string expected, dead_letter_filter wanted) -> async::task<void> {
             const auto found = co_await parked.search(queue, wanted);
             std::string ids;
@@ -208,7 +208,7 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
 TEST_CASE("the feed receives every event except a daemon's internal work messages")
 {
     const auto& feed = slices::find("web-gateway").queues.at(0);
-    REQUIRE(feed.name == "web-gateway.feed");
+    REQUIRE(feed.name == "web-gateway.event-log");
     const std::set<std::string> received(feed.bindings.begin(), feed.bindings.end());
     CHECK(received.contains("lesson_passed.v1"));
     CHECK_FALSE(received.contains("sweep_page_due.v1"));

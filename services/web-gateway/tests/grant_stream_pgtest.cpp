@@ -71,7 +71,7 @@ std::int64_t lesson_of(const std::optional<http::sse_event>& e)
 TEST_CASE("the log keeps a notification without its values and QR codes")
 {
     auto e = lesson_passed_event(5, 1);
-    e.type = "notice_wanted";
+    e.type = "notification_requested";
     e.data = R"({"values":{"name":"Anna"},"details":"Anna","attachments":{"a.pdf":"/T/0123"},)"
              R"("qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
     const auto kept = to_feed_record(e).event;

@@ -91,8 +91,8 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
     const auto pressed = c.b.post(
         "/admin/trouble/devices", {{"csrf", page.hidden_field("csrf")}, {"user", c.anna}, {"course", "5"}});
     CHECK(pressed.header("Location") == "/admin/trouble?done=devices");
-    CHECK(c.g.last_event("devices_requested").at("/data/user_id") == c.anna);
-    CHECK_FALSE(c.g.last_event("devices_requested").has("/data/lesson_id"));
+    CHECK(c.g.last_event("device_reset_requested").at("/data/user_id") == c.anna);
+    CHECK_FALSE(c.g.last_event("device_reset_requested").has("/data/lesson_id"));
 
     const auto given =
         c.call_with_key(key, "POST", "/v1/devices", R"({"user": "anna@example.org", "course": 5})");
@@ -165,8 +165,8 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     const auto csrf = page.hidden_field("csrf");
     c.b.post("/admin/trouble/buyers",
         {{"csrf", csrf}, {"course", "5"}, {"wish", "keep"}, {"what", "take"}, {"reason", "paid before"}});
-    CHECK(c.g.count_events("takeover_requested") == 1); // the other account is none of this author's
-    const auto event = c.g.last_event("takeover_requested");
+    CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
+    const auto event = c.g.last_event("buyer_import_requested");
     CHECK(event.at("/data/user_id") == c.anna);
     CHECK(event.at("/data/wish") == "keep");
 
@@ -180,7 +180,7 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
               .error_summary() == "404 user_not_found buyer");
     CHECK(
         c.call_with_key(key, "POST", one, R"({"wish": "leave", "reason": "theirs"})").size("/requests") == 1);
-    CHECK(c.g.last_event("takeover_requested").at("/data/wish") == "leave");
+    CHECK(c.g.last_event("buyer_import_requested").at("/data/wish") == "leave");
 }
 
 TEST_CASE("authorized staff retry all grants of a cause, with a reason")

@@ -40,7 +40,7 @@ struct help_desk : classroom
     int count_notifications(const std::string& user)
     {
         return g.count_rows(
-            "accounts.outbox o where to_jsonb(o)::text like '%notice_wanted%' and body like '%\"user_id\":\"" +
+            "accounts.outbox o where to_jsonb(o)::text like '%notification_requested%' and body like '%\"user_id\":\"" +
             user + "%'");
     }
     int count_unanswered() { return g.count_rows("accounts.v_own_today"); }

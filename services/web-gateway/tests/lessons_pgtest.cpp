@@ -259,8 +259,8 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
     REQUIRE(c.b.get(frame, iframe_headers).status == 302);
     CHECK(c.b.post(frame, {}).status == 202);
     CHECK(c.b.post(frame, {}).status == 202);
-    CHECK(c.g.count_events("devices_requested") == 1);
-    const auto event = c.g.last_event("devices_requested");
+    CHECK(c.g.count_events("device_reset_requested") == 1);
+    const auto event = c.g.last_event("device_reset_requested");
     CHECK(event.at("/data/lesson_id") == "501");
     CHECK(browser(c.g).post(frame, {}).status == 404); // it is this session's
 
@@ -283,7 +283,7 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
     const auto second = click_watch(c.b);
     REQUIRE(c.b.get(second, iframe_headers).status == 302);
     CHECK(c.b.post(second, {}).status == 200);
-    CHECK(c.g.count_events("devices_requested") == 1);
+    CHECK(c.g.count_events("device_reset_requested") == 1);
 }
 
 TEST_CASE("the student finds the code for the player on the lesson's page, and nobody else does")

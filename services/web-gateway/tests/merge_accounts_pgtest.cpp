@@ -48,7 +48,7 @@ TEST_CASE("authors and support restore access for their own students, who are no
     const auto path = extract_sign_in_link(merge_fixture::restore_access(clara, s.anna));
     CHECK(s.g.last_audit().at("/what") == "sign_in_link.create");
     CHECK(s.g.last_audit().at("/who") == "user/" + s.clara);
-    CHECK(s.g.last_event("sign_in_link_given").at("/data/user_id") == s.anna);
+    CHECK(s.g.last_event("sign_in_link_issued").at("/data/user_id") == s.anna);
     CHECK(s.g.query_value("select kind || ' ' || email from accounts.mail_queue") ==
           "let_in_again anna@example.org");
     s.g.sql("update accounts.sign_in_links set expires_at = expires_at - interval '23 hours 50 minutes'");

@@ -272,11 +272,11 @@ TEST_CASE("opening a bought lesson that waits in line asks once for it to go fir
         c.anna + "', 5, now() - interval '1 minute', 'order 1', '')");
     c.set_grant(504, "wanted");
     c.b.get("/lessons/501?course=5");
-    CHECK(c.g.count_events("devices_requested") == 0);
+    CHECK(c.g.count_events("device_reset_requested") == 0);
     for (int times = 0; times < 2; ++times)
         CHECK(c.b.get("/lessons/504?course=5").contains("Your videos unlock one at a time"));
-    CHECK(c.g.count_events("devices_requested") == 1);
-    CHECK(c.g.last_event("devices_requested").at("/data/lesson_id") == "504");
+    CHECK(c.g.count_events("device_reset_requested") == 1);
+    CHECK(c.g.last_event("device_reset_requested").at("/data/lesson_id") == "504");
 }
 
 TEST_CASE("a lesson plays for anonymous visitors only while it is selected and has its visitors")

@@ -78,8 +78,8 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
     t.sign_in();
     t.submit_form(t.b, link);
     CHECK(t.b.get(link).status == 404);
-    CHECK(t.g.count_events("notice_wanted") == 1);
-    CHECK(t.g.last_event("notice_wanted").at("/data/user_id") == t.clara);
+    CHECK(t.g.count_events("notification_requested") == 1);
+    CHECK(t.g.last_event("notification_requested").at("/data/user_id") == t.clara);
     CHECK(t.owner.get("/admin/courses/5/team").contains("olga@example.net"));
     CHECK(t.curator.get("/admin").status == 403);
 
@@ -87,7 +87,7 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
     CHECK(decide().header("Location") == "/login/again");
     t.owner.sign_in_by_link(t.clara);
     CHECK(decide().header("Location").ends_with("done=confirm"));
-    CHECK(t.g.last_event("notice_wanted").at("/data/user_id") == t.olga);
+    CHECK(t.g.last_event("notification_requested").at("/data/user_id") == t.olga);
     CHECK(t.curator.get("/admin/students/" + t.anna).status == 200);
 
     // `sales` follows the seller's courses.

@@ -48,9 +48,9 @@ std::string webhook_host(std::string_view url)
 
 right permission_for_event_type(std::string_view type)
 {
-    if (type == "order_paid" || type == "refund_made")
+    if (type == "order_paid" || type == "refund_succeeded")
         return right::sales;
-    if (type == "unit_used" || type == "task_done")
+    if (type == "homework_submitted" || type == "task_completed")
         return right::homework;
     if (type == "lesson_passed" || type.starts_with("grant_") || type.starts_with("student_") ||
         type.starts_with("certificate_") || type == "exam_finished")
@@ -60,7 +60,7 @@ right permission_for_event_type(std::string_view type)
 
 std::set<std::string> sales_preset()
 {
-    return {"order_paid", "refund_made"};
+    return {"order_paid", "refund_succeeded"};
 }
 
 std::set<std::string> learning_preset()

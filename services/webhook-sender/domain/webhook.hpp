@@ -24,8 +24,8 @@ namespace coursegate::webhook_sender {
 // docs/reference/webhooks.md list the types (a test compares), and their schemas describe them.
 inline constexpr auto webhook_types = std::to_array<std::string_view>({"lesson_passed", "grant_issued",
     "grant_failed", "grant_revoked", "student_enrolled", "student_left", "course_structure_synced",
-    "lesson_media_changed", "access_rule_changed", "audit_completed", "order_paid", "refund_made",
-    "unit_used", "task_done", "certificate_issued", "certificate_withdrawn", "exam_finished"});
+    "lesson_media_changed", "access_rule_changed", "audit_completed", "order_paid", "refund_succeeded",
+    "homework_submitted", "task_completed", "certificate_issued", "certificate_revoked", "exam_finished"});
 
 // The permission that a member of a team needs, beside `exports`, to receive such events.
 right permission_for_event_type(std::string_view type);

@@ -91,7 +91,7 @@ void record_attempt_metric(const delivery_attempt& t)
                       : t.next_try_at ? "failed"
                                       : "given_up";
     metrics::get_counter(
-        "coursegate_webhook_tries_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})
+        "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})
         .increment();
 }
 

@@ -4,7 +4,7 @@
 #include "storage/event_contact_details.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -184,7 +184,7 @@ void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webho
     if (!owner)
         return; // created with the admin token, whose holder reads the audit log
     const auto id = base::to_string(w.webhook_id);
-    events::notice_wanted n(events::sender::school(), *owner,
+    events::notification_requested n(events::sender::school(), *owner,
         "webhook_off/" + id + "/" + std::to_string(d.delivery_id), say("Your webhook was disabled"),
         t.is_gone
             ? say("{address} returned 410 Gone, so it no longer accepts events. If this was a mistake, "

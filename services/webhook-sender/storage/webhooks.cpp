@@ -79,7 +79,7 @@ constexpr db::statement delete_left{
 // have to be sent.
 constexpr db::statement erase_free_text{"webhooks.erase_free_text", R"(
     update webhooks.deliveries set body = (body::jsonb - 'reason' - 'for_student' - 'result')::text
-    where type in ('grant_revoked', 'task_done') and body like '%' || $1::uuid::text || '%')",
+    where type in ('grant_revoked', 'task_completed') and body like '%' || $1::uuid::text || '%')",
     db::plan_each_call};
 
 constexpr db::statement select_course{

@@ -113,11 +113,11 @@ TEST_CASE("a webhook receives its subscribed events, within its owner's permissi
         return out;
     };
     CHECK(reported({right::students, right::homework, right::course, right::sales}).empty());
-    CHECK(reported({right::exports, right::sales}) == "order_paid refund_made ");
-    CHECK(reported({right::exports, right::homework}) == "unit_used task_done ");
+    CHECK(reported({right::exports, right::sales}) == "order_paid refund_succeeded ");
+    CHECK(reported({right::exports, right::homework}) == "homework_submitted task_completed ");
     CHECK(reported({right::exports, right::students}) ==
           "lesson_passed grant_issued grant_failed grant_revoked student_enrolled student_left "
-          "certificate_issued certificate_withdrawn exam_finished ");
+          "certificate_issued certificate_revoked exam_finished ");
     CHECK(reported({right::exports, right::course}) ==
           "course_structure_synced lesson_media_changed access_rule_changed audit_completed ");
 }

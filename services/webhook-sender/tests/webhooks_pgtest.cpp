@@ -195,14 +195,14 @@ TEST_CASE("410 disables a webhook at once, and missed events are resent after re
         });
     }
     CHECK(ids_of(o.endpoint.requests) == std::vector{gone});
-    const auto audit = o.last_event("audit_noted");
+    const auto audit = o.last_event("audit_entry_created");
     CHECK(audit["what"] == "webhook.off");
     CHECK(audit["target"].get<std::string>().starts_with("course/5/webhook/"));
-    const auto word = o.last_event("notice_wanted"); // telegram-bot tells her
+    const auto word = o.last_event("notification_requested"); // telegram-bot tells her
     CHECK(word["user_id"] == base::to_string(o.clara.user_id));
     CHECK(word["link"] == path);
     CHECK(word["values"]["address"] == webhook_host(o.endpoint.url()));
-    CHECK(o.count_rows("webhooks.outbox where type = 'notice_wanted'") == 1);
+    CHECK(o.count_rows("webhooks.outbox where type = 'notification_requested'") == 1);
     const auto page = o.gateway.get(o.clara, path);
     CHECK(page_contains(page, "410 Gone"));
     CHECK(page_contains(page, "waiting for the webhook to be resumed"));
@@ -232,7 +232,7 @@ TEST_CASE("after three days without success an event is given up, and the webhoo
     const auto off = o.call_api("GET", path).body;
     CHECK(off["state"] == "off");
     CHECK(off["off_because"] == "failing");
-    const auto word = o.last_event("notice_wanted");
+    const auto word = o.last_event("notification_requested");
     CHECK(word["user_id"] == base::to_string(o.clara.user_id));
     CHECK(word["times"]["when"] == off["failing_since"]);
 
@@ -436,5 +436,5 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     });
     CHECK(o.endpoint.requests.size() == 5);
     CHECK(o.endpoint.requests.back().body.find("email") == std::string::npos);
-    CHECK(o.last_event("audit_noted")["what"] == "webhook.delete");
+    CHECK(o.last_event("audit_entry_created")["what"] == "webhook.delete");
 }

@@ -111,7 +111,7 @@ def buy():
                     "",
                     json.dumps({"type": kind, "data": {"order_id": str(order), "user_id": str(buyer)}}),
                 )
-                for kind in ("entitlement_changed", "notice_wanted", "order_paid")
+                for kind in ("entitlement_changed", "notification_requested", "order_paid")
             ],
         )
     return jsonify(order=number)

@@ -90,7 +90,7 @@ def use_unit():
         number = db.fetchone()["number"]
         if day != today:
             db.execute(DAY, (today, buyer, package))
-        publish_events(db, {"task_id": task, "title": bought["title"]}, "unit_used")
+        publish_events(db, {"task_id": task, "title": bought["title"]}, "homework_submitted")
     return jsonify(task=number)
 
 
@@ -109,5 +109,5 @@ def complete_task():
             return jsonify(error="lost"), 409
         db.execute(DONE, (task["task_id"],))
         db.execute(RESULT, (task["token"], task["task_id"], worker, found["leased_at"], "Done."))
-        publish_events(db, task, "task_done", "notice_wanted")
+        publish_events(db, task, "task_completed", "notification_requested")
     return jsonify(task=task["number"])

@@ -255,7 +255,7 @@ def test_each_author_has_a_daily_token_budget(school, post, rival):
 
 def test_anthropic_api(school, post, restart):
     world = school.world
-    restart(MODEL_KIND="anthropic", MODEL_PICTURE_NAME="")
+    restart(MODEL_API_TYPE="anthropic", MODEL_IMAGE_NAME="")
     draft, requests = generate_draft(world, post, {"ending": "cut"}, {"error": "bad_request"})
     assert (
         draft["state"] == "ready" and [r["path"] for r in requests] == ["/model/v1/messages"] * 3

@@ -188,10 +188,10 @@ def test_facts_and_poster_of_a_show(school):
     api = f"/v1/posts/{post['post_id']}"
     world.gateway("POST", f"{api}/approve", {"revision": post["revision"]})
     update_show(school, show, poster=base64.b64encode(white_png()).decode())
-    drawn = world.metric("publisher", "coursegate_posters_drawn_total")
+    drawn = world.metric("publisher", "coursegate_posters_rendered_total")
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         (on_white,) = set(pool.map(lambda n: fetch(stranger, f"/posters/{post['post_id']}/{n}.jpg"), range(16)))
-    assert world.metric("publisher", "coursegate_posters_drawn_total") - drawn == 1, "drawings for sixteen addresses"
+    assert world.metric("publisher", "coursegate_posters_rendered_total") - drawn == 1, "drawings for sixteen addresses"
     corner, margin = brightness(school, "white", on_white)
     assert (corner > 200, margin < 80) == (
         True,

@@ -279,17 +279,17 @@ def events_come_twice_and_out_of_order(c):
             "specversion": "1.0",
             "id": event,
             "source": "/publisher",
-            "type": "post_wanted",
+            "type": "post_requested",
             "time": "2026-01-02T03:10:05.400000Z",
             "subject": f"placement/{placement}",
-            "dataschema": "urn:coursegate:event:post_wanted:v1",
+            "dataschema": "urn:coursegate:event:post_requested:v1",
             "datacontenttype": "application/json",
             "correlationid": event,
             "data": data,
         }
         c.world.sql(
             "insert into posts.outbox (message_id, type, routing_key, correlation_id, traceparent, body)"
-            " values (%s, 'post_wanted', 'post_wanted.v1', %s, '', %s)",
+            " values (%s, 'post_requested', 'post_requested.v1', %s, '', %s)",
             event,
             event,
             json.dumps(body),

@@ -25,13 +25,13 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8097"}
+            - {name: INTERNAL_PORT, value: "8097"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_BILLING}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: YOOKASSA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: YOOKASSA_URL, optional: true}}}
             - {name: STRIPE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STRIPE_URL, optional: true}}}
             - {name: CRYPTO_PAY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: CRYPTO_PAY_URL, optional: true}}}
-            - {name: ORDERS_KEPT_YEARS, valueFrom: {secretKeyRef: {name: coursegate, key: ORDERS_KEPT_YEARS, optional: true}}}
+            - {name: ORDER_RETENTION_YEARS, valueFrom: {secretKeyRef: {name: coursegate, key: ORDER_RETENTION_YEARS, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

@@ -25,13 +25,13 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8098"}
+            - {name: INTERNAL_PORT, value: "8098"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_FULFILMENT}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
-            - {name: STORED_MB_PER_BUYER, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_PER_BUYER, optional: true}}}
-            - {name: STORED_MB_PER_PACKAGE, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_PER_PACKAGE, optional: true}}}
-            - {name: STORED_MB_PER_AUTHOR, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_PER_AUTHOR, optional: true}}}
-            - {name: STORED_MB_IN_ALL, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_IN_ALL, optional: true}}}
+            - {name: MAX_STORAGE_MB_PER_BUYER, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_STORAGE_MB_PER_BUYER, optional: true}}}
+            - {name: MAX_STORAGE_MB_PER_PACKAGE, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_STORAGE_MB_PER_PACKAGE, optional: true}}}
+            - {name: MAX_STORAGE_MB_PER_AUTHOR, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_STORAGE_MB_PER_AUTHOR, optional: true}}}
+            - {name: MAX_STORAGE_MB, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_STORAGE_MB, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

@@ -25,7 +25,7 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8096"}
+            - {name: INTERNAL_PORT, value: "8096"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_GUEST_LIST}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}

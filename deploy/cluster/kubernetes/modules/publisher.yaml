@@ -25,17 +25,17 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8106"}
+            - {name: INTERNAL_PORT, value: "8106"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_PUBLISHER}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: MODEL_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_URL, optional: true}}}
             - {name: MODEL_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_KEY, optional: true}}}
             - {name: MODEL_NAME, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_NAME, optional: true}}}
-            - {name: MODEL_KIND, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_KIND, optional: true}}}
-            - {name: MODEL_TOKENS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_TOKENS_A_DAY, optional: true}}}
-            - {name: MODEL_PICTURE_NAME, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_PICTURE_NAME, optional: true}}}
-            - {name: MODEL_PICTURE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_PICTURE_URL, optional: true}}}
-            - {name: MODEL_PICTURE_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_PICTURE_KEY, optional: true}}}
+            - {name: MODEL_API_TYPE, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_API_TYPE, optional: true}}}
+            - {name: MODEL_MAX_TOKENS_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_MAX_TOKENS_PER_DAY, optional: true}}}
+            - {name: MODEL_IMAGE_NAME, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_IMAGE_NAME, optional: true}}}
+            - {name: MODEL_IMAGE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_IMAGE_URL, optional: true}}}
+            - {name: MODEL_IMAGE_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_IMAGE_KEY, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

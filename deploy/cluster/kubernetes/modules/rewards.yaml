@@ -25,10 +25,10 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8100"}
+            - {name: INTERNAL_PORT, value: "8100"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_REWARDS}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
-            - {name: GIFTS_STARS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_STARS_A_DAY, optional: true}}}
+            - {name: GIFTS_MAX_STARS_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_MAX_STARS_PER_DAY, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

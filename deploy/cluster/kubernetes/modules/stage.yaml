@@ -25,20 +25,20 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8102"}
+            - {name: INTERNAL_PORT, value: "8102"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
-            - {name: GATE_PORT, value: "8103"}
+            - {name: MEDIA_CALLBACK_PORT, value: "8103"}
             - {name: MEDIA_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_TOKEN}}}
             - {name: DEVICES_PER_TICKET, valueFrom: {secretKeyRef: {name: coursegate, key: DEVICES_PER_TICKET, optional: true}}}
             - {name: RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: RTMP_URL, optional: true}}}
             - {name: ORIGIN_URL, value: "http://origin:8104"}
             - {name: RECORDING_MIN_FREE_PERCENT, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_MIN_FREE_PERCENT, optional: true}}}
-            - {name: RECORDING_KEEP_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_KEEP_DAYS, optional: true}}}
+            - {name: RECORDING_RETENTION_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_RETENTION_DAYS, optional: true}}}
             - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
             - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
-            - {name: FILMINGS_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: FILMINGS_AT_ONCE, optional: true}}}
+            - {name: MAX_BROWSER_STREAMS, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_BROWSER_STREAMS, optional: true}}}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -65,21 +65,21 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8102"}
+            - {name: INTERNAL_PORT, value: "8102"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
-            - {name: GATE_PORT, value: "8103"}
+            - {name: MEDIA_CALLBACK_PORT, value: "8103"}
             - {name: MEDIA_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_TOKEN}}}
             - {name: DEVICES_PER_TICKET, valueFrom: {secretKeyRef: {name: coursegate, key: DEVICES_PER_TICKET, optional: true}}}
             - {name: RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: RTMP_URL, optional: true}}}
             - {name: ORIGIN_URL, value: "http://127.0.0.1:8104"}
             - {name: MEDIA_DIR, value: "/media"}
             - {name: RECORDING_MIN_FREE_PERCENT, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_MIN_FREE_PERCENT, optional: true}}}
-            - {name: RECORDING_KEEP_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_KEEP_DAYS, optional: true}}}
+            - {name: RECORDING_RETENTION_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_RETENTION_DAYS, optional: true}}}
             - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
             - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
-            - {name: FILMINGS_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: FILMINGS_AT_ONCE, optional: true}}}
+            - {name: MAX_BROWSER_STREAMS, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_BROWSER_STREAMS, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

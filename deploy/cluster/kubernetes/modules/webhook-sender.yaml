@@ -25,7 +25,7 @@ spec:
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: INNER_PORT, value: "8095"}
+            - {name: INTERNAL_PORT, value: "8095"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_WEBHOOK_SENDER}}}
             - {name: WEBHOOK_PRIVATE_ADDRESSES, valueFrom: {secretKeyRef: {name: coursegate, key: WEBHOOK_PRIVATE_ADDRESSES, optional: true}}}
 ---

@@ -9,12 +9,12 @@ namespace coursegate::box_office {
 
 using texts::say;
 
-events::notice_wanted reminder_notification(
+events::notification_requested reminder_notification(
     const show& s, const std::string& step, const reminder_recipient& who, base::time_point now)
 {
     const bool is_hour = step == "hour";
     const bool watches = s.is_live && !who.has_door;
-    events::notice_wanted n(events::sender::course_update(s.course_id, !who.is_unasked), who.user_id,
+    events::notification_requested n(events::sender::course_update(s.course_id, !who.is_unasked), who.user_id,
         "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
         is_hour ? say("Starting soon: “{title}”") : say("Reminder: “{title}”"),
         watches       ? say("The live stream starts {when}.")

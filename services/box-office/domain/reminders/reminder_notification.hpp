@@ -3,7 +3,7 @@
 
 #include "domain/shows/show.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <string>
 
@@ -19,7 +19,7 @@ struct reminder_recipient
 
 // `step` is "day" or "hour". A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
 // limits. A course's student has not.
-events::notice_wanted reminder_notification(
+events::notification_requested reminder_notification(
     const show& s, const std::string& step, const reminder_recipient& who, base::time_point now);
 
 } // namespace coursegate::box_office

@@ -50,10 +50,10 @@ bool requires_notification(const show& before, const show& after)
                                      before.is_live != after.is_live);
 }
 
-events::notice_wanted show_change_notification(const show& before, const show& after,
+events::notification_requested show_change_notification(const show& before, const show& after,
     const base::uuid& recipient, bool has_opted_in, base::time_point now)
 {
-    events::notice_wanted n(events::sender::course_update(after.course_id, has_opted_in), recipient,
+    events::notification_requested n(events::sender::course_update(after.course_id, has_opted_in), recipient,
         "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
         change_notification_heading(before, after), change_notification_text(before, after),
         {{"title", after.title}});

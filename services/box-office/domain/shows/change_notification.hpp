@@ -3,7 +3,7 @@
 
 #include "domain/shows/show.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 namespace coursegate::box_office {
 
@@ -11,7 +11,7 @@ namespace coursegate::box_office {
 bool requires_notification(const show& before, const show& after);
 
 // Builds the notification for one person. Only a person who has opted in gets it urgently and without sender limits.
-events::notice_wanted show_change_notification(const show& before, const show& after,
+events::notification_requested show_change_notification(const show& before, const show& after,
     const base::uuid& recipient, bool has_opted_in, base::time_point now);
 
 } // namespace coursegate::box_office

@@ -12,10 +12,10 @@ namespace {
 using texts::say;
 
 // The notification leads to /tickets. `heading` and `text` may have {title}, {number} and {when}.
-events::notice_wanted ticket_notification(events::sender from, const ticket& t, const base::uuid& recipient,
+events::notification_requested ticket_notification(events::sender from, const ticket& t, const base::uuid& recipient,
     std::string fact, std::string_view heading, std::string_view text)
 {
-    events::notice_wanted n(from, recipient, std::move(fact), heading, text,
+    events::notification_requested n(from, recipient, std::move(fact), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
     n.topic = events::topics::purchases;
     n.set_event_zone(t.time_zone, t.has_door);
@@ -56,7 +56,7 @@ std::string_view delivery_text(const ticket_delivery& d)
 
 } // namespace
 
-events::notice_wanted delivery_notification(
+events::notification_requested delivery_notification(
     const ticket_delivery& d, const show& s, const texts::localizer& tr)
 {
     const auto& t = d.tickets.front();
@@ -73,14 +73,14 @@ events::notice_wanted delivery_notification(
     return n;
 }
 
-events::notice_wanted transfer_completed_notification(const ticket& t)
+events::notification_requested transfer_completed_notification(const ticket& t)
 {
     return ticket_notification(events::sender::reply(), t, t.holder_id.value(), transfer_deduplication_key(t),
         say("Your ticket has been transferred"),
         say("The recipient accepted ticket {number} for “{title}”. Your code for it is no longer valid."));
 }
 
-events::notice_wanted refund_requested_notification(const ticket& t, const base::uuid& user_id)
+events::notification_requested refund_requested_notification(const ticket& t, const base::uuid& user_id)
 {
     auto n = ticket_notification(events::sender::school(), t, user_id,
         "tickets/" + base::to_string(t.order_id) + "/asked-back",
@@ -90,7 +90,7 @@ events::notice_wanted refund_requested_notification(const ticket& t, const base:
     return n;
 }
 
-events::notice_wanted tickets_returned_notification(
+events::notification_requested tickets_returned_notification(
     const std::vector<ticket>& returned, const base::uuid& return_id, bool has_asked)
 {
     const auto& t = returned.front();
@@ -105,7 +105,7 @@ events::notice_wanted tickets_returned_notification(
     return n;
 }
 
-events::notice_wanted refund_declined_notification(const ticket& t)
+events::notification_requested refund_declined_notification(const ticket& t)
 {
     return ticket_notification(events::sender::reply(), t, t.holder_id.value(),
         "ticket/" + base::to_string(t.ticket_id) + "/declined", say("The seller declined the refund request"),

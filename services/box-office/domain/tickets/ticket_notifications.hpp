@@ -4,7 +4,7 @@
 #include "domain/shows/show.hpp"
 #include "domain/tickets/ticket_delivery.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <string>
 #include <vector>
@@ -12,21 +12,21 @@
 namespace coursegate::box_office {
 
 // Tells the recipient that the tickets are ready. For new tickets it is also the only confirmation of their order.
-events::notice_wanted delivery_notification(
+events::notification_requested delivery_notification(
     const ticket_delivery& d, const show& s, const texts::localizer& tr);
 
 // Confirms a transfer to the previous holder. `t` is the ticket before the transfer.
-events::notice_wanted transfer_completed_notification(const ticket& t);
+events::notification_requested transfer_completed_notification(const ticket& t);
 
 // Asks a staff member to decide on a refund.
-events::notice_wanted refund_requested_notification(const ticket& t, const base::uuid& user_id);
+events::notification_requested refund_requested_notification(const ticket& t, const base::uuid& user_id);
 
 // Tells the holder that these tickets to one show are no longer valid. An order that is paid again brings its tickets
 // back, so each return needs its own `return_id`.
-events::notice_wanted tickets_returned_notification(
+events::notification_requested tickets_returned_notification(
     const std::vector<ticket>& returned, const base::uuid& return_id, bool has_asked);
 
 // Tells the holder that the seller has declined the refund.
-events::notice_wanted refund_declined_notification(const ticket& t);
+events::notification_requested refund_declined_notification(const ticket& t);
 
 } // namespace coursegate::box_office

@@ -13,7 +13,7 @@ namespace {
 
 struct delivery_draft
 {
-    std::optional<events::notice_wanted> notification{};
+    std::optional<events::notification_requested> notification{};
     std::map<std::string, std::function<std::string()>> files{}; // by name; each function renders its file
     base::uuid claimed_ticket_id{};
     std::string claim_secret{}; // empty: the notification has no claim link

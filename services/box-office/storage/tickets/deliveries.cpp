@@ -73,7 +73,7 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
 }
 
 bool finish_delivery(
-    db::transaction& tx, const std::string& fact, const std::optional<events::notice_wanted>& notification)
+    db::transaction& tx, const std::string& fact, const std::optional<events::notification_requested>& notification)
 {
     if (tx.exec(delete_delivery, fact).affected_rows() == 0 || !notification)
         return false;

@@ -7,7 +7,7 @@
 #include "domain/tickets/ticket_delivery.hpp"
 
 #include "coursegate/db/pool.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <optional>
 #include <string>
@@ -29,6 +29,6 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
 // Publishes the notification, if any, unless another instance has finished the delivery first.
 // Returns whether this call queued the notification.
 bool finish_delivery(
-    db::transaction& tx, const std::string& fact, const std::optional<events::notice_wanted>& notification);
+    db::transaction& tx, const std::string& fact, const std::optional<events::notification_requested>& notification);
 
 } // namespace coursegate::box_office

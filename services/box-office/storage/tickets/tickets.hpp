@@ -50,7 +50,7 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
 // std::runtime_error if SECRET_KEY cannot decrypt the key.
 std::string current_ticket_code(db::transaction& tx, const base::keyring& keys, const ticket& t);
 
-// For notice_wanted::qr_codes: the first ten of these tickets that are valid for check-in.
+// For notification_requested::qr_codes: the first ten of these tickets that are valid for check-in.
 std::map<std::string, std::string> ticket_qr_codes(
     db::transaction& tx, const base::keyring& keys, const std::vector<ticket>& all);
 

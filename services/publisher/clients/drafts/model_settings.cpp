@@ -12,20 +12,20 @@ model_settings read_model_settings(runtime::environment& env)
     out.text.key = env.secret("MODEL_KEY", "API key for MODEL_URL, if required", false);
     out.text.name = env.text("MODEL_NAME", "name of the model at MODEL_URL", "");
     const auto kind =
-        env.text("MODEL_KIND", "API type of MODEL_URL: openai (Chat Completions) or anthropic", "openai");
+        env.text("MODEL_API_TYPE", "API type of MODEL_URL: openai (Chat Completions) or anthropic", "openai");
     out.text.is_anthropic = kind == "anthropic";
-    out.tokens_a_day = env.integer("MODEL_TOKENS_A_DAY",
+    out.tokens_a_day = env.integer("MODEL_MAX_TOKENS_PER_DAY",
         "token quota for all drafts per 24 hours; each author can use half of what other authors have "
         "not used",
         10'000, 1'000'000'000, 300'000);
     out.image.name = env.text(
-        "MODEL_PICTURE_NAME", "name of the model that generates poster backgrounds; empty: disabled", "");
-    out.image.url = env.url("MODEL_PICTURE_URL",
+        "MODEL_IMAGE_NAME", "name of the model that generates poster backgrounds; empty: disabled", "");
+    out.image.url = env.url("MODEL_IMAGE_URL",
         "OpenAI-compatible API URL of the image model; empty: use MODEL_URL and MODEL_KEY", "");
-    out.image.key = env.secret("MODEL_PICTURE_KEY", "API key for MODEL_PICTURE_URL", false);
+    out.image.key = env.secret("MODEL_IMAGE_KEY", "API key for MODEL_IMAGE_URL", false);
 
     if (kind != "openai" && kind != "anthropic")
-        env.add_error("MODEL_KIND must be openai or anthropic");
+        env.add_error("MODEL_API_TYPE must be openai or anthropic");
     if (!out.text.url.empty() && out.text.name.empty())
         env.add_error("MODEL_NAME is required when MODEL_URL is set");
     if (out.text.url.empty() || out.image.name.empty()) {
@@ -33,7 +33,7 @@ model_settings read_model_settings(runtime::environment& env)
     }
     else if (out.image.url.empty()) {
         if (out.text.is_anthropic)
-            env.add_error("MODEL_PICTURE_URL is required: the Anthropic API does not generate images");
+            env.add_error("MODEL_IMAGE_URL is required: the Anthropic API does not generate images");
         out.image.url = out.text.url;
         out.image.key = out.text.key;
     }

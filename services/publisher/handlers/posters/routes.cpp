@@ -108,7 +108,7 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
                 return *drawn;
             auto drawn = draw_poster(catalogue, f, locale, image);
             cache.store(key, drawn);
-            metrics::get_counter("coursegate_posters_drawn_total", "Posters rendered after a cache miss")
+            metrics::get_counter("coursegate_posters_rendered_total", "Posters rendered after a cache miss")
                 .increment();
             return drawn;
         };

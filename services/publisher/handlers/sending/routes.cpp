@@ -5,7 +5,7 @@
 #include "storage/sending/post_dispatch.hpp"
 
 #include "coursegate/base/error.hpp"
-#include "coursegate/events/post_answered.hpp"
+#include "coursegate/events/post_status_changed.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -64,7 +64,7 @@ async::task<void> run_publishing_cycle(const context& ctx, std::chrono::steady_c
         auto sending = for_each_in_transaction(ctx, failure, list_due_posts, send);
         co_await std::move(sending);
     }
-    if (work.has_awaited) { // in case a post_answered event was dead-lettered
+    if (work.has_awaited) { // in case a post_status_changed event was dead-lettered
         auto answering =
             for_each_in_transaction(ctx, failure, placements_with_new_outcome, record_delivery_outcome);
         co_await std::move(answering);
@@ -89,11 +89,11 @@ async::task<void> run_publishing_cycle(const context& ctx, std::chrono::steady_c
 }
 
 // After a crash the event comes again, and finds the outcome stored or stores it.
-struct on_post_answered
+struct on_post_status_changed
 {
     const context& ctx;
 
-    async::task<events::verdict> operator()(const events::post_answered& e, events::message_context&) const
+    async::task<events::verdict> operator()(const events::post_status_changed& e, events::message_context&) const
     {
         const auto take = [&](db::transaction& tx) { record_delivery_outcome(tx, e.placement_id); };
         co_await ctx.db.transact(take);
@@ -160,8 +160,8 @@ void register_sending(wiring& w)
         [&ctx, compares_at = std::make_shared<std::chrono::steady_clock::time_point>()] {
             return run_publishing_cycle(ctx, *compares_at);
         });
-    w.daemon.subscriptions().on<events::post_answered>(
-        "publisher.answers", "publisher.on_post_answered", on_post_answered{ctx});
+    w.daemon.subscriptions().on<events::post_status_changed>(
+        "publisher.post-statuses", "publisher.on_post_status_changed", on_post_status_changed{ctx});
     const auto by = site::with_context(ctx);
     w.add({{"POST", "/admin/posts/{id}/placements/{placement}", by(handle_decision_form)},
         {"GET", "/v1/posts/{id}/placements", by(list_delivery_outcomes_route)},

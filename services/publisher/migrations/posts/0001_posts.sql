@@ -52,13 +52,13 @@ create table placements (
     reason text not null default '',
     sent_at timestamptz,
     url text, -- of the message in Telegram
-    asked_revision integer not null default 0, -- of the last post_wanted
+    asked_revision integer not null default 0, -- of the last post_requested
     attempt integer not null default 0,
-    asked_at timestamptz, -- of the last post_wanted
+    asked_at timestamptz, -- of the last post_requested
     quick_edits integer not null default 0, -- in a row, each within 15 minutes of the last
-    not_after timestamptz, -- as in post_wanted
-    asked_content text not null default '', -- text and image of the last post_wanted
-    is_awaited boolean not null default false, -- the last post_wanted has no outcome yet
+    not_after timestamptz, -- as in post_requested
+    asked_content text not null default '', -- text and image of the last post_requested
+    is_awaited boolean not null default false, -- the last post_requested has no outcome yet
     first_facts jsonb, -- with which the post was published
     last_facts jsonb, -- the last that were known
     is_gone boolean not null default false, -- the post says that its subject is gone

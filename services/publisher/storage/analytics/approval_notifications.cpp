@@ -29,7 +29,7 @@ constexpr db::statement update_approvals_requested{"posts.update_approvals_reque
 
 } // namespace
 
-void notify_approvers(db::transaction& tx, const post& p, events::notice_wanted notification)
+void notify_approvers(db::transaction& tx, const post& p, events::notification_requested notification)
 {
     if (p.state == "draft" || p.state == "held")
         notification.fact = "post_waits/" + base::to_string(p.post_id) + "/" + notification.fact;
@@ -48,7 +48,7 @@ void request_approvals(db::transaction& tx)
     for (const auto& row : tx.exec(update_approvals_requested)) {
         const auto p = find_post(tx, db::get<base::uuid>(row, "post_id")).value();
         const auto waiting = db::get<std::int64_t>(row, "waiting");
-        events::notice_wanted n(events::sender::school(), {}, "draft/" + std::to_string(p.revision),
+        events::notification_requested n(events::sender::school(), {}, "draft/" + std::to_string(p.revision),
             say("A post is awaiting approval"),
             waiting == 1
                 ? say("The post about “{title}” is scheduled for {when}. It will not be published until it is "

@@ -118,7 +118,7 @@ void notify_delivery_problem(db::transaction& tx, const post& p, std::string_vie
                   "the old text.");
     const auto about = state == "refused" ? "" : base::to_string(p.post_id) + "/";
     notify_approvers(tx, p,
-        events::notice_wanted(events::sender::school(), {},
+        events::notification_requested(events::sender::school(), {},
             "post_" + std::string(state) + "/" + about + base::to_string(channel_id) + "/" + hour, heading,
             text, {{"title", p.subject_title}}));
 }

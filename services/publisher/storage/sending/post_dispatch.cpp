@@ -7,7 +7,7 @@
 #include "storage/sending/delivery_outcomes.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/post_wanted.hpp"
+#include "coursegate/events/post_requested.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
@@ -112,10 +112,10 @@ post_facts parse_stored_facts(const std::string& json)
 }
 
 // `current` is empty if the subject is gone; the post then keeps its last facts below a line that says so.
-events::post_wanted build_post_event(const publish_context& ctx, const post& p, const requested_placement& l,
+events::post_requested build_post_event(const publish_context& ctx, const post& p, const requested_placement& l,
     const std::optional<post_facts>& current)
 {
-    events::post_wanted out;
+    events::post_requested out;
     out.placement_id = l.placement_id;
     out.revision = l.asked_revision + 1;
     out.attempt = l.attempt;
@@ -144,12 +144,12 @@ events::post_wanted build_post_event(const publish_context& ctx, const post& p, 
     return out;
 }
 
-std::string text_with_preview_url(const events::post_wanted& event)
+std::string text_with_preview_url(const events::post_requested& event)
 {
     return event.text + "\n" + event.preview_url.value_or("");
 }
 
-void publish_post_event(db::transaction& tx, const requested_placement& l, const events::post_wanted& event)
+void publish_post_event(db::transaction& tx, const requested_placement& l, const events::post_requested& event)
 {
     const auto content = text_with_preview_url(event);
     if (content == l.asked_content && (l.state != "asked" || event.not_after == l.not_after))
@@ -159,7 +159,7 @@ void publish_post_event(db::transaction& tx, const requested_placement& l, const
 }
 
 void reject_edit(db::transaction& tx, const post& p, const requested_placement& l,
-    const events::post_wanted& event, base::time_point now)
+    const events::post_requested& event, base::time_point now)
 {
     if (text_with_preview_url(event) == l.asked_content)
         return;
@@ -223,7 +223,7 @@ void hold_or_skip_post(db::transaction& tx, post p, std::string_view obstacle, b
             : say("The price, time or venue of “{title}” has changed since you approved the post. Review the "
                   "post and approve it again.");
     notify_approvers(tx, p,
-        events::notice_wanted(events::sender::school(), {},
+        events::notification_requested(events::sender::school(), {},
             "stopped/" + base::to_string(p.post_id) + "/" + base::to_iso8601(now),
             say("A post was not published"), text, {{"title", p.subject_title}}));
 }

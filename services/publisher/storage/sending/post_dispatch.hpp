@@ -1,6 +1,6 @@
 // Tells telegram-bot what the channels must show: posts at their time, edits when facts change, and withdrawals.
 //
-// Each function locks a post and then its placements, and writes the placement's new revision and its post_wanted
+// Each function locks a post and then its placements, and writes the placement's new revision and its post_requested
 // in the caller's transaction. A crash before the commit leaves the work to the next tick; after it, to the outbox.
 #pragma once
 

@@ -5,7 +5,7 @@
 #include "storage/gifts/rule_processing.hpp"
 #include "storage/gifts/rules.hpp"
 
-#include "coursegate/events/gift_answered.hpp"
+#include "coursegate/events/gift_status_changed.hpp"
 #include "coursegate/events/gift_list_changed.hpp"
 
 #include <chrono>
@@ -46,7 +46,7 @@ std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std
     db.on_commit(std::string(worker_topic), out->waker());
     const gift_event_handler wakes{out->waker()};
     daemon.subscriptions().on<certificate_issued>("rewards.gifts", "gifts_on_certificate", wakes);
-    daemon.subscriptions().on<events::gift_answered>("rewards.gifts", "gifts_on_answer", wakes);
+    daemon.subscriptions().on<events::gift_status_changed>("rewards.gifts", "gifts_on_answer", wakes);
     daemon.subscriptions().on<events::gift_list_changed>("rewards.gifts", "gifts_on_list", wakes);
     daemon.run_periodically(
         one_day, "old-sightings", [&db] { return db.transact(purge_old_catalog_changes); });

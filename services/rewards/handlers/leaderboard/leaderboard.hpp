@@ -13,7 +13,7 @@ namespace coursegate::rewards {
 
 std::vector<site::inner_route> leaderboard_routes(const context& ctx);
 
-// Subscribes to the queue rewards.places, and starts the timer that fills the cache. Crashes: see
+// Subscribes to the queue rewards.leaderboard, and starts the timer that fills the cache. Crashes: see
 // storage/leaderboard/score_cache.hpp.
 void start_score_updates(runtime::slice_daemon& daemon);
 

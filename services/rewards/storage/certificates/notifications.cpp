@@ -1,9 +1,9 @@
 #include "storage/certificates/notifications.hpp"
 
 #include "events/certificate_issued.hpp"
-#include "events/certificate_withdrawn.hpp"
+#include "events/certificate_revoked.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -24,7 +24,7 @@ struct certificate_notification
 void notify_certificate_holder(db::transaction& tx, const design& d, const certificate& c, bool is_unasked,
     const certificate_notification& content)
 {
-    events::notice_wanted n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
+    events::notification_requested n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
         "certificate/" + base::to_string(c.certificate_id) + "/" + content.fact, content.heading,
         content.text, {{"title", c.newest ? c.newest->title : d.title}});
     n.topic = "certificates";
@@ -65,7 +65,7 @@ void publish_certificate_event(db::transaction& tx, const certificate& c, const 
         const certificate_issued e{
             c.certificate_id, c.design_id, c.code, p.title, c.user_id, course.course_id};
         if (c.withdrawn_at)
-            outbox::add(tx, "rewards", certificate_withdrawn{e, c.is_refunded()}, because);
+            outbox::add(tx, "rewards", certificate_revoked{e, c.is_refunded()}, because);
         else
             outbox::add(tx, "rewards", e, because);
     }

@@ -10,7 +10,7 @@
 
 namespace coursegate::rewards {
 
-// certificate_issued or certificate_withdrawn, by the state of `c`, which has been signed.
+// certificate_issued or certificate_revoked, by the state of `c`, which has been signed.
 void publish_certificate_event(db::transaction& tx, const certificate& c, const events::cause& because = {});
 
 // Notifies the holder of the state of `c`: "ready" once, each missing thing once, and each revocation. `is_unasked`:

@@ -4,7 +4,7 @@
 #include "storage/exams/exam_queries.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/limit_reached.hpp"
@@ -123,7 +123,7 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
         throw site::limit_reached("user",
             error_message(say("A student can be granted up to {most} attempts."), max_granted_attempts));
     const auto id = base::to_string(e.exam_id);
-    events::notice_wanted n(events::sender::course(e.course_id), user_id,
+    events::notification_requested n(events::sender::course(e.course_id), user_id,
         "exam/" + id + "/try/" + std::to_string(*given), say("You have an extra exam attempt"),
         say("The author has given you one more attempt at the exam “{exam}”."), {{"exam", e.title}});
     n.topic = "certificates";

@@ -5,7 +5,7 @@
 #include "storage/exams/stepik_step_parser.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/questions_wanted.hpp"
+#include "coursegate/events/questions_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 
@@ -59,7 +59,7 @@ importable_steps load_importable_steps(db::transaction& tx, const exam& e)
 
 void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& e)
 {
-    events::questions_wanted wanted;
+    events::questions_requested wanted;
     wanted.course_id = e.course_id;
     wanted.request_id = base::new_uuid();
     if (tx.exec(upsert_step_request, e.course_id, wanted.request_id).affected_rows() == 0)

@@ -37,7 +37,7 @@ struct importable_steps
 // The caller has called load_editable_exam().
 importable_steps load_importable_steps(db::transaction& tx, const exam& e);
 
-// Publishes questions_wanted, unless the course's last request is still in progress or a few seconds old. A crash
+// Publishes questions_requested, unless the course's last request is still in progress or a few seconds old. A crash
 // before COMMIT leaves nothing. After COMMIT the outbox has the event; two minutes without a response are `failed`,
 // and the author may ask again.
 void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& e);

@@ -5,7 +5,7 @@
 #include "storage/gifts/rules.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/gift_wanted.hpp"
+#include "coursegate/events/gift_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/json_of.hpp"
@@ -122,7 +122,7 @@ std::optional<base::uuid> request_gift_purchase(
     const auto purchase_id = add_purchase(tx, b, r, o, g, "asked");
     if (!purchase_id)
         return std::nullopt;
-    const events::gift_wanted e{*purchase_id, b.name, r.channel ? std::nullopt : o.user_id, r.channel,
+    const events::gift_requested e{*purchase_id, b.name, r.channel ? std::nullopt : o.user_id, r.channel,
         g.gift_id, g.stars, r.text.empty() ? std::nullopt : std::optional(r.text)};
     outbox::add(tx, "rewards", e);
     return purchase_id;

@@ -1,6 +1,6 @@
 // Purchases: the intent to buy a gift, and its outcome.
 //
-// A purchase and its event gift_wanted are one transaction, which holds the bot's lock. A crash before COMMIT buys
+// A purchase and its event gift_requested are one transaction, which holds the bot's lock. A crash before COMMIT buys
 // nothing. After COMMIT the purchase counts as spent until telegram.v_gift_calls says that it was not paid.
 #pragma once
 

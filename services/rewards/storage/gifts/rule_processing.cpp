@@ -6,7 +6,7 @@
 #include "storage/gifts/rules.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <algorithm>
@@ -51,7 +51,7 @@ void notify_bot_manager(db::transaction& tx, const bot& b, const base::uuid& use
     std::string_view heading, texts::phrase text, const std::string& path, bool is_urgent = false)
 {
     text.values["bot"] = b.username;
-    events::notice_wanted n(
+    events::notification_requested n(
         events::sender::school(), user_id, "gifts/" + b.name + "/" + fact, heading, text.text, text.values);
     n.set_link(path, say("View gifts"));
     n.urgent = is_urgent;
@@ -126,7 +126,7 @@ void invite_students_to_bot(
     if (students.empty())
         return;
     for (const auto& user_id : db::column<base::uuid>(tx.exec(insert_invited, b.name, students), "user_id")) {
-        events::notice_wanted n(events::sender::course(course_of_student.at(user_id)), user_id,
+        events::notification_requested n(events::sender::course(course_of_student.at(user_id)), user_id,
             "gifts/" + b.name + "/open", say("The school would like to send you a gift"),
             say("You have earned a Telegram gift for completing the course. Link Telegram in your "
                 "profile, then open @{bot} and tap “Start”."),

@@ -95,7 +95,7 @@ private:
 
     const context& ctx_;
     metrics::gauge& running_ = metrics::get_gauge(
-        "coursegate_stage_takes", "Browser streams that this instance relays to the origin server");
+        "coursegate_stage_browser_streams", "Browser streams that this instance relays to the origin server");
     std::vector<base::uuid> relayed_shows_; // whose session has an ffmpeg here
     async::task_group feeds_;
     async::loop loop_;

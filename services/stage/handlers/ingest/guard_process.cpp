@@ -40,7 +40,7 @@ guard_settings read_guard_settings()
     };
     guard_settings out{env.text("RTMP_HOST", "an IP address"),
         env.text("RTMPS_CERTIFICATE", "a PEM file", ""), env.text("RTMPS_KEY", "a PEM file", ""),
-        port("RTMP_PORT"), port("RTMPS_PORT"), port("RTMP_HEALTH_PORT"), port("RTMP_INNER_PORT"),
+        port("RTMP_PORT"), port("RTMPS_PORT"), port("RTMP_HEALTH_PORT"), port("RTMP_INTERNAL_PORT"),
         port("ORIGIN_PORT")};
     env.throw_if_errors();
     return out;

@@ -53,7 +53,7 @@ http::response edge_auth_response(const pending_auth& q)
         out.headers.set("X-Device-Slot", q.decision.device_slot);
         out.headers.set("X-First-Segment", std::to_string(q.decision.first_segment));
     }
-    metrics::get_counter("coursegate_gate_questions_total",
+    metrics::get_counter("coursegate_playback_authorizations_total",
         "Playback token authorization requests from edge servers.", {{"status", std::to_string(out.status)}})
         .increment();
     const std::string kept = q.query.purpose == "chat" ? "max-age=7" : "max-age=3";

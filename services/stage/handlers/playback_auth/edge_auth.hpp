@@ -1,4 +1,4 @@
-// GET /may-watch on GATE_PORT: an edge asks whether a token may watch (media/edge.conf).
+// GET /may-watch on MEDIA_CALLBACK_PORT: an edge asks whether a token may watch (media/edge.conf).
 //
 // The status is an edge_auth_status, and Cache-Control says how long the edge keeps it. While PostgreSQL is down or
 // slow, the edge repeats its last response. A crash loses the requests in progress: the edge repeats its last

@@ -41,7 +41,7 @@ void wire_sales(wiring& w)
     w.add(viewer_sales_routes(ctx));
     w.add(staff_sales_routes(ctx));
     w.daemon.subscriptions().on<events::entitlement_changed>(
-        "stage.thanks", "stage.thanks.on_entitlement_changed", on_tip_paid{ctx.db});
+        "stage.tips", "stage.tips.on_entitlement_changed", on_tip_paid{ctx.db});
     w.daemon.run_periodically(
         std::chrono::seconds(5), "thanks", [&ctx] { return reconcile_and_post_tips(ctx); });
     w.daemon.run_periodically(std::chrono::hours(1), "purge-thanks",

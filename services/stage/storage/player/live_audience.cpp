@@ -3,7 +3,7 @@
 #include "storage/streams/streams.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -66,7 +66,7 @@ bool notify_audience_batch(db::transaction& tx)
         if (g.is_there)
             continue;
         const auto id = base::to_string(g.show_id);
-        events::notice_wanted n(events::sender::course_update(g.course_id, !g.is_unasked), g.user_id,
+        events::notification_requested n(events::sender::course_update(g.course_id, !g.is_unasked), g.user_id,
             "stream_began/" + id + "/" + base::to_iso8601(g.began_at), say("We are live: “{title}”"),
             say("The stream has started. Join now."), {{"title", g.title}});
         n.topic = "streams";

@@ -4,7 +4,7 @@
 #include "storage/streams/streams.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -107,7 +107,7 @@ void notify_recording_staff(db::transaction& tx, const stream& s, const std::str
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_recording_staff, s.course_id), "user_id"))
     {
-        events::notice_wanted n(events::sender::school(), user_id, fact, heading, text, {{"title", s.title}});
+        events::notification_requested n(events::sender::school(), user_id, fact, heading, text, {{"title", s.title}});
         n.times = times;
         n.course_id = s.course_id;
         n.set_link(s.studio_path() + "/recording", say("Go to recording"));
@@ -177,7 +177,7 @@ bool notify_recording_ready(db::transaction& tx)
         if (!s)
             break;
         last = db::get<base::uuid>(row, "user_id");
-        events::notice_wanted n(
+        events::notification_requested n(
             events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last, fact,
             heading, say("You can watch it until {ends}."), {{"title", s->title}});
         n.until = n.times["ends"] = db::get<base::time_point>(row, "until");

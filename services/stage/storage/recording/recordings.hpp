@@ -43,7 +43,7 @@ BOOST_DESCRIBE_STRUCT(recording, (),
     (state, problem, version, seconds, bytes, skipped, encoded, paused_seconds, watched_until, delete_at,
         hours_left, is_paused, upload, lesson_id, boom_media))
 
-// `keep_days` is RECORDING_KEEP_DAYS.
+// `keep_days` is RECORDING_RETENTION_DAYS.
 recording load_recording(db::transaction& tx, const base::uuid& show_id, int keep_days);
 
 struct lesson_option

@@ -73,7 +73,7 @@ constexpr db::statement move_tip_messages{
 constexpr db::statement delete_tip_messages{
     "stage.delete_tip_messages", "delete from stage.thanks_words where user_id = $1"};
 
-auto& tips_posted = metrics::get_counter("coursegate_stage_thanks_total", "Paid tips posted to a chat");
+auto& tips_posted = metrics::get_counter("coursegate_stage_tips_total", "Paid tips posted to a chat");
 
 void publish_listings_changed(db::transaction& tx, std::int64_t course_id)
 {

@@ -3,7 +3,7 @@
 #include "storage/streams/streams.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -69,7 +69,7 @@ void notify_signal_loss(db::transaction& tx)
     for (const auto& row : tx.exec(mark_signal_loss_notified)) {
         const auto show_id = db::get<std::string>(row, "show_id");
         const auto since = db::get<base::time_point>(row, "state_since");
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
             "stream-away/" + show_id + "/" + base::to_iso8601(since), say("Video signal lost: {title}"),
             say("“{title}” lost its video signal {when}, and viewers are waiting. Start streaming again, "
                 "or end the stream in the studio."),

@@ -1,7 +1,7 @@
 #include "storage/studio/stream_key_exposure.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -54,7 +54,7 @@ void reset_keys_of_former_staff(db::transaction& tx)
     using texts::say;
     for (const auto& row : tx.exec(update_keys_of_former_staff)) {
         const auto show_id = db::get<std::string>(row, "show_id");
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
             "stream-key/" + show_id + "/" + base::to_iso8601(db::get<base::time_point>(row, "now")),
             say("New stream key: {title}"),
             say("Someone who had seen the stream key for “{title}” left the team, so the key was reset. "

@@ -85,7 +85,7 @@ create table covers (
     cover bytea not null -- JPEG, at most 40 KB
 );
 
--- Authors take exam questions from the course's steps, and only this daemon may call Stepik. The last questions_wanted
+-- Authors take exam questions from the course's steps, and only this daemon may call Stepik. The last questions_requested
 -- of each course that was answered.
 create table step_readings (
     course_id bigint primary key,

@@ -25,7 +25,7 @@ constexpr std::chrono::seconds max_backoff{30};
 metrics::counter& outcome_counter(const char* outcome)
 {
     return metrics::get_counter(
-        "coursegate_telegram_turns_total", "Updates processed, by outcome", {{"outcome", outcome}});
+        "coursegate_telegram_updates_handled_total", "Updates processed, by outcome", {{"outcome", outcome}});
 }
 
 // The language is the account's, else the one chosen here, else that of their Telegram.

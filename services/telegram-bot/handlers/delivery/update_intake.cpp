@@ -60,7 +60,7 @@ void update_intake::answer_urgent_queries(const std::string& bot, const std::vec
 async::task<void> update_intake::answer_callback_query(std::string bot, std::string query_id)
 {
     static auto& seconds =
-        metrics::get_histogram("coursegate_telegram_answer_seconds", "Time to answer a callback query");
+        metrics::get_histogram("coursegate_telegram_response_seconds", "Time to answer a callback query");
     const metrics::stopwatch watch(seconds);
     const nlohmann::json parameters{{"callback_query_id", query_id}};
     const auto api_result =

@@ -5,7 +5,7 @@
 
 namespace coursegate::telegram_bot {
 
-std::string attachments_error(const bot_context& ctx, const events::notice_wanted& n)
+std::string attachments_error(const bot_context& ctx, const events::notification_requested& n)
 {
     if (n.qr_codes.size() > 10)
         return "qr_codes: must have at most 10 items";
@@ -28,7 +28,7 @@ std::string attachments_error(const bot_context& ctx, const events::notice_wante
     return {};
 }
 
-void attach_to_email(const bot_context& ctx, const events::notice_wanted& n, mail::email_message& email)
+void attach_to_email(const bot_context& ctx, const events::notification_requested& n, mail::email_message& email)
 {
     for (const auto& [caption, encrypted] : n.qr_codes)
         if (const auto path = events::decrypt_attachment(*ctx.keys, encrypted))
@@ -40,7 +40,7 @@ void attach_to_email(const bot_context& ctx, const events::notice_wanted& n, mai
 }
 
 std::vector<message> attach_to_message(
-    const bot_context& ctx, const texts::localizer& tr, const events::notice_wanted& n, message& to)
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& n, message& to)
 {
     constexpr std::size_t max_photo_caption = 1024;
     std::vector<message> codes;

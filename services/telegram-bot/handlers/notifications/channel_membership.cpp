@@ -45,11 +45,11 @@ std::string_view removal_reason_text(std::string_view loss)
     return say("The author has revoked your access.");
 }
 
-events::notice_wanted member_notification(
+events::notification_requested member_notification(
     const member_step& s, const member_details& news, const std::optional<student>& who)
 {
     using texts::say;
-    events::notice_wanted n;
+    events::notification_requested n;
     n.fact = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
     n.values = {{"channel", news.title}};
     if (s.step == "tell_loss") {
@@ -132,7 +132,7 @@ void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const bas
 }
 
 void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
-    const events::notice_wanted& n, bool is_main_action, std::string& email)
+    const events::notification_requested& n, bool is_main_action, std::string& email)
 {
     std::string text;
     for (const auto& c : list_own_channels(tx, n.user_id))

@@ -4,7 +4,7 @@
 #include "handlers/conversation/update_context.hpp"
 #include "storage/membership_queue.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <string_view>
 
@@ -23,6 +23,6 @@ void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const bas
 
 // The same for the text of an email, whose reader may not have linked Telegram yet.
 void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
-    const events::notice_wanted& n, bool is_main_action, std::string& email);
+    const events::notification_requested& n, bool is_main_action, std::string& email);
 
 } // namespace coursegate::telegram_bot

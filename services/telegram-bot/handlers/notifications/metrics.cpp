@@ -9,7 +9,7 @@ void record_metrics(const std::vector<notification_delays>& delivered)
     // Up to a night of quiet hours.
     static const std::vector<double> buckets{1, 2, 3, 5, 10, 30, 60, 90, 300, 1800, 3600, 14400, 43200};
     for (const auto& t : delivered) {
-        auto& seconds = metrics::get_histogram("coursegate_notice_seconds",
+        auto& seconds = metrics::get_histogram("coursegate_notification_seconds",
             "Time from Boomstream confirmation to student notification, excluding backfill",
             {{"channel", t.channel}}, buckets);
         for (const auto& d : t.delays)
@@ -19,7 +19,7 @@ void record_metrics(const std::vector<notification_delays>& delivered)
 
 void record_metrics(const notification_backlog& waiting)
 {
-    constexpr auto name = "coursegate_notices_waiting";
+    constexpr auto name = "coursegate_notifications_waiting";
     constexpr auto help = "Unlocked lessons awaiting a notification, plus notifications being delivered";
     static auto& openings = metrics::get_gauge(name, help, {{"what", "lessons"}});
     static auto& notifications = metrics::get_gauge(name, help, {{"what", "notices"}});

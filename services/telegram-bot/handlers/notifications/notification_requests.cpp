@@ -19,7 +19,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-std::string validation_error_of(const texts::catalogue& texts, const events::notice_wanted& e,
+std::string validation_error_of(const texts::catalogue& texts, const events::notification_requested& e,
     const std::string& member, const std::string& msgid)
 {
     if (!texts.has(msgid))
@@ -37,7 +37,7 @@ bool is_whole_number(const std::string& text)
     return text.size() <= 18 && text.find_first_not_of("0123456789") == text.npos;
 }
 
-std::string validation_error_of(const bot_context& ctx, const events::notice_wanted& e)
+std::string validation_error_of(const bot_context& ctx, const events::notification_requested& e)
 {
     if (const auto n = e.values.find("n"); n != e.values.end() && !is_whole_number(n->second))
         return "values.n: must be an integer";
@@ -58,7 +58,7 @@ std::string validation_error_of(const bot_context& ctx, const events::notice_wan
 }
 
 // A receipt waits for the end of quiet hours, but cannot be turned off.
-bool overrides_channel_settings(const events::notice_wanted& e)
+bool overrides_channel_settings(const events::notification_requested& e)
 {
     return e.urgent || (e.effective_topic() == events::topics::purchases && e.is_requested.value_or(false));
 }
@@ -83,7 +83,7 @@ std::optional<std::string> choose_channel(
 
 // A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).
 void add_order_actions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
-    const events::notice_wanted& n, message& by_telegram, email_text& by_mail)
+    const events::notification_requested& n, message& by_telegram, email_text& by_mail)
 {
     const auto play = first_play_button(tx, ctx, tr, n.user_id, base::to_string(*n.order_id));
     add_join_buttons(tx, tr, n.user_id, n.course_id, by_telegram);
@@ -154,8 +154,8 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
 
 } // namespace
 
-async::task<events::verdict> on_notice_wanted::operator()(
-    const events::notice_wanted& e, events::message_context&) const
+async::task<events::verdict> on_notification_requested::operator()(
+    const events::notification_requested& e, events::message_context&) const
 {
     if (auto error = validation_error_of(ctx, e); !error.empty())
         co_return events::verdict::dead_letter(std::move(error));

@@ -1,11 +1,11 @@
-// Notifications that other daemons request: notice_wanted → telegram.wanted_notices → telegram.notices, as with
+// Notifications that other daemons request: notification_requested → telegram.wanted_notices → telegram.notices, as with
 // unlocks.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"
 #include "storage/notifications.hpp"
 
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/events/subscriptions.hpp"
 
 namespace coursegate::telegram_bot {
@@ -13,12 +13,12 @@ namespace coursegate::telegram_bot {
 // Crash before the commit: the event is redelivered. Crash after it: the fact is stored, and storing it again
 // changes nothing. An event that can't be rendered becomes a dead letter, whose reason begins with the
 // invalid member.
-struct on_notice_wanted
+struct on_notification_requested
 {
     bot_context& ctx;
 
     async::task<events::verdict> operator()(
-        const events::notice_wanted& e, events::message_context& context) const;
+        const events::notification_requested& e, events::message_context& context) const;
 };
 
 // Creates all waiting notifications for this person, whose subscriber row the caller has locked. In quiet hours it

@@ -69,13 +69,13 @@ struct on_lesson_passed
 void subscribe_notifications(events::subscriptions& subs, bot_context& ctx)
 {
     subs.on<events::grant_issued>(
-        "telegram-bot.notices", "telegram_bot.on_grant_issued", on_grant_issued{ctx});
+        "telegram-bot.notifications", "telegram_bot.on_grant_issued", on_grant_issued{ctx});
     subs.on<events::lesson_passed>(
-        "telegram-bot.notices", "telegram_bot.on_lesson_passed", on_lesson_passed{ctx});
-    subs.on<events::sign_in_link_given>(
-        "telegram-bot.notices", "telegram_bot.on_sign_in_link_given", on_sign_in_link_given{ctx});
-    subs.on<events::notice_wanted>(
-        "telegram-bot.notices", "telegram_bot.on_notice_wanted", on_notice_wanted{ctx});
+        "telegram-bot.notifications", "telegram_bot.on_lesson_passed", on_lesson_passed{ctx});
+    subs.on<events::sign_in_link_issued>(
+        "telegram-bot.notifications", "telegram_bot.on_sign_in_link_issued", on_sign_in_link_issued{ctx});
+    subs.on<events::notification_requested>(
+        "telegram-bot.notifications", "telegram_bot.on_notification_requested", on_notification_requested{ctx});
 }
 
 struct notification_sender::impl

@@ -1,7 +1,7 @@
 // Notifications about unlocked videos: sent once, soon, and batched, by Telegram or by email.
 //
 // grant_issued → telegram.openings (here) → telegram.notices (unlocked_lessons.hpp) → the send queue, or an email
-// (email_hooks.hpp) → notice_sent. Each arrow is one transaction.
+// (email_hooks.hpp) → notification_sent. Each arrow is one transaction.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"

@@ -86,7 +86,7 @@ std::string expiry_headline(const texts::localizer& tr, const expiring_course& w
 }
 
 std::string translate_with_values(
-    const texts::localizer& tr, const std::string& msgid, const events::notice_wanted& what)
+    const texts::localizer& tr, const std::string& msgid, const events::notification_requested& what)
 {
     texts::values values;
     for (const auto& [placeholder, value] : what.values)
@@ -103,7 +103,7 @@ std::string translate_with_values(
     return tr.plural(msgid, msgid, std::stoll(what.values.at("n")), values);
 }
 
-std::string notification_body(const texts::localizer& tr, const events::notice_wanted& what)
+std::string notification_body(const texts::localizer& tr, const events::notification_requested& what)
 {
     return translate_with_values(tr, what.text, what) +
            (what.details ? "\n\n" + prevent_autolinks(truncate_text(*what.details, 1000)) : "");
@@ -181,10 +181,10 @@ email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, cons
     return out;
 }
 
-events::notice_wanted completion_notification(
+events::notification_requested completion_notification(
     const base::uuid& user_id, std::int64_t course_id, const std::string& title)
 {
-    events::notice_wanted out(events::sender::reply(), user_id,
+    events::notification_requested out(events::sender::reply(), user_id,
         std::string(completion_key_prefix) + std::to_string(course_id), say("You have completed “{course}”!"),
         say("You solved every task. Congratulations!"), {{"course", title}});
     out.topic = events::topics::lessons;
@@ -194,7 +194,7 @@ events::notice_wanted completion_notification(
 }
 
 message notification_as_message(
-    const bot_context& ctx, const texts::localizer& tr, const events::notice_wanted& what)
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what)
 {
     message out;
     const bool is_finish = what.fact.starts_with(completion_key_prefix);
@@ -210,7 +210,7 @@ message notification_as_message(
 }
 
 email_text notification_as_email(
-    const bot_context& ctx, const texts::localizer& tr, const events::notice_wanted& what)
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what)
 {
     email_text out;
     out.subject = translate_with_values(tr, what.heading, what);

@@ -5,7 +5,7 @@
 #include "handlers/conversation/update_context.hpp"
 
 #include "coursegate/base/clock.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -58,13 +58,13 @@ message expiry_message(const bot_context& ctx, const texts::localizer& tr, const
 email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, const expiring_course& what);
 
 // Course completion is a separate notification, sent once.
-events::notice_wanted completion_notification(
+events::notification_requested completion_notification(
     const base::uuid& user_id, std::int64_t course_id, const std::string& title);
 
 message notification_as_message(
-    const bot_context& ctx, const texts::localizer& tr, const events::notice_wanted& what);
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what);
 email_text notification_as_email(
-    const bot_context& ctx, const texts::localizer& tr, const events::notice_wanted& what);
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what);
 
 // Adds the button and the link by which the recipient blocks the notification's sender
 // (storage/unsolicited_notification_limits.hpp).

@@ -42,8 +42,8 @@ void notify_sign_in_link(
 
 } // namespace
 
-async::task<events::verdict> on_sign_in_link_given::operator()(
-    const events::sign_in_link_given& e, events::message_context& context) const
+async::task<events::verdict> on_sign_in_link_issued::operator()(
+    const events::sign_in_link_issued& e, events::message_context& context) const
 {
     const auto event = context.message_id();
     auto body = [&](db::transaction& tx) { notify_sign_in_link(tx, ctx, e.user_id, event); };

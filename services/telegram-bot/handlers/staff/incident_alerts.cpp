@@ -41,7 +41,7 @@ const faults::fault& find_incident_problem(const incident& i, const std::vector<
 void notify_by_email(db::transaction& tx, const incident& i, const faults::fault& f)
 {
     for (const auto& author : authors_without_chat(tx, i.course_id)) {
-        events::notice_wanted n(events::sender::school(), author, "incident/" + std::to_string(i.incident_id),
+        events::notification_requested n(events::sender::school(), author, "incident/" + std::to_string(i.incident_id),
             say("“{course}” needs your attention"), f.sentence().text,
             {{"course", f.course_title}, {"n", std::to_string(f.n)}});
         n.set_link(f.help_page_path(), say("Admin area"));

@@ -264,7 +264,7 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
 void subscribe_sync_results(events::subscriptions& subs, bot_context& ctx)
 {
     subs.on<events::sync_completed>(
-        "telegram-bot.notices", "telegram_bot.on_sync_completed", on_sync_completed{ctx});
+        "telegram-bot.notifications", "telegram_bot.on_sync_completed", on_sync_completed{ctx});
 }
 
 } // namespace coursegate::telegram_bot

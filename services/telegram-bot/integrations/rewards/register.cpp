@@ -24,8 +24,8 @@ void register_rewards(
 {
     using namespace std::chrono_literals;
     const gift_context gift_ctx{ctx, telegram, cfg.gift_stars_a_day};
-    daemon.subscriptions().on<events::gift_wanted>(
-        "telegram-bot.gifts", "telegram_bot.on_gift_wanted", on_gift_wanted{gift_ctx});
+    daemon.subscriptions().on<events::gift_requested>(
+        "telegram-bot.gifts", "telegram_bot.on_gift_requested", on_gift_requested{gift_ctx});
     daemon.run_when(
         gift_is_unsettled, "look_after_gifts", [gift_ctx] { return process_pending_gifts(gift_ctx); });
     daemon.run_periodically(

@@ -80,7 +80,7 @@ create table incident_chats (
     primary key (incident_id, bot, chat_id)
 );
 
--- Any daemon can notify a person with the event notice_wanted. The request waits here until the person may be notified.
+-- Any daemon can notify a person with the event notification_requested. The request waits here until the person may be notified.
 create table wanted_notices (
     user_id uuid not null,
     fact text not null,

@@ -5,7 +5,7 @@ create table channel_posts (
     placement_id uuid primary key,
     channel_id uuid not null,
     bot text not null, -- empty: the channel was unknown
-    -- The request, from the post_wanted with the highest revision.
+    -- The request, from the post_requested with the highest revision.
     revision integer not null,
     attempt integer not null,
     body jsonb not null, -- parameters of sendMessage and editMessageText, without the ids

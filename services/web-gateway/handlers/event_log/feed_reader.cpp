@@ -24,14 +24,14 @@ constexpr std::chrono::seconds feed_stall_timeout{30};
 
 metrics::gauge& followers_gauge()
 {
-    static auto& g = metrics::get_gauge("coursegate_feed_followers", "Open event log streams");
+    static auto& g = metrics::get_gauge("coursegate_event_streams", "Open event log streams");
     return g;
 }
 
 metrics::counter& dropped_streams_counter()
 {
     static auto& c =
-        metrics::get_counter("coursegate_feed_cut_total", "Streams closed because the client was too slow");
+        metrics::get_counter("coursegate_event_streams_dropped_total", "Streams closed because the client was too slow");
     return c;
 }
 

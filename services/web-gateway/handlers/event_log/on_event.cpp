@@ -60,7 +60,7 @@ on_event::on_event(async::executor ex, db::pool& db)
 
 std::string without_notification_content(std::string event)
 {
-    if (event.find("\"notice_wanted\"") == std::string::npos)
+    if (event.find("\"notification_requested\"") == std::string::npos)
         return event;
     auto all = nlohmann::json::parse(event, nullptr, false);
     if (!all.is_object() || !all.contains("data") || !all["data"].is_object())

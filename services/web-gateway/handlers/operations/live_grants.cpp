@@ -242,7 +242,7 @@ affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
             out.passes.push_back(p);
             continue;
         }
-        if (one.item->type == "notice_sent") {
+        if (one.item->type == "notification_sent") {
             const auto user = base::parse_uuid(data.value("user_id", ""));
             for (const auto& lesson : data.value("lesson_ids", nlohmann::json::array()))
                 if (user.has_value() && lesson.is_number_integer())
@@ -404,7 +404,7 @@ async::task<http::response> live_grants_stream(gateway& g, http::request& reques
     feed_filter filter;
     filter.visible_courses = params.filter.visible_courses;
     filter.course_id = params.filter.course_id;
-    filter.types = {"lesson_passed", "grant_issued", "grant_failed", "grant_revoked", "notice_sent"};
+    filter.types = {"lesson_passed", "grant_issued", "grant_failed", "grant_revoked", "notification_sent"};
 
     auto out = sse_response();
     const auto token = session_token_of(request);

@@ -12,7 +12,7 @@ async::task<events::verdict> on_stepik_account_found::operator()(
     auto body = [&e](db::transaction& tx) { return apply_stepik_match(tx, e); };
     const auto outcome = co_await db_->transact(body);
     if (outcome == "unwritten") {
-        metrics::get_counter("coursegate_unwritten_finds_total",
+        metrics::get_counter("coursegate_unrecorded_email_matches_total",
             "Email match events with no corresponding record in stepik-sync")
             .increment();
         context.log.warning("account not linked: stepik-sync has no record of the match",

@@ -34,7 +34,7 @@ struct provider_settings
     std::string telegram_bot_username{}; // for the Mini App's link and the widget; empty: not set
     std::string telegram_web_url = "https://web.telegram.org"; // may frame the Mini App
     std::string telegram_link_url = "https://t.me";            // what links to bots begin with
-    std::set<std::string> disabled_methods{};                  // SIGN_IN_WAYS_OFF
+    std::set<std::string> disabled_methods{};                  // DISABLED_SIGN_IN_METHODS
 };
 
 site_urls make_site_urls(const provider_settings& s, std::string player);

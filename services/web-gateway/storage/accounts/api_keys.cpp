@@ -7,7 +7,7 @@
 #include "storage/audit_log.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -141,7 +141,7 @@ int notify_expiring_api_keys(db::transaction& tx)
 {
     using texts::say;
     for (const auto& r : tx.exec(mark_expiring)) {
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "api_key_ends/" + base::to_string(db::get<base::uuid>(r, "key_id")),
             say("Your API key expires soon"),
             say("“{name}” expires {when}. Create a new key and update the application that uses it."),

@@ -6,7 +6,7 @@
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/plain_text.hpp"
@@ -147,7 +147,7 @@ std::string_view question_subject_text(const question_thread& q)
 void notify_staff_of_question(db::transaction& tx, const question_thread& q, const std::string& fact)
 {
     for (const auto& row : tx.exec(select_answerers, q.course_id)) {
-        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"), fact,
+        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"), fact,
             say("You have a new question"), question_subject_text(q));
         if (q.course_id)
             n.values["course"] = q.course;
@@ -164,7 +164,7 @@ void notify_staff_of_question(db::transaction& tx, const question_thread& q, con
 
 void notify_asker_of_answer(db::transaction& tx, const question_thread& q, const std::string& fact)
 {
-    events::notice_wanted n(events::sender::reply(), q.user_id, fact, say("Your question has been answered"),
+    events::notification_requested n(events::sender::reply(), q.user_id, fact, say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
     n.course_id = q.course_id;
     n.urgent = q.in_bot; // a reply in a chat comes to people who want no notifications, too

@@ -1,4 +1,4 @@
-// The size of the whole database, for the alert DatabaseGrows.
+// The size of the whole database, for the alert DatabaseGrowingFast.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -5,7 +5,7 @@
 #include "storage/catalog/courses.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/limit_reached.hpp"
@@ -116,7 +116,7 @@ void accept_team_invitation(
     const auto reader = db::get_optional<base::uuid>(taken[0], "reader");
     if (!reader)
         return;
-    events::notice_wanted n(events::sender::school(), *reader,
+    events::notification_requested n(events::sender::school(), *reader,
         "team_accepted/" + base::to_string(invitation.id), say("Your team invitation was accepted"),
         say("{name} wants to join the “{course}” team. Check their identity and confirm."),
         {{"name", invitation.accepted_by->name},
@@ -138,7 +138,7 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
     const auto user_id = db::get<base::uuid>(rows[0], "accepted_by");
     set_member_permissions(tx, by, manager, course_id, user_id,
         permissions_from_names(db::get<std::vector<std::string>>(rows[0], "rights")), non_member_policy::add);
-    events::notice_wanted n(events::sender::school(), user_id, "team_joined/" + base::to_string(id),
+    events::notification_requested n(events::sender::school(), user_id, "team_joined/" + base::to_string(id),
         say("You have joined the team"), say("The author of “{course}” added you to the team."),
         {{"course", require_course(tx, course_id, "course").name()}});
     n.set_link("/admin", say("Manage"));

@@ -4,7 +4,7 @@
 #include "storage/audit_log.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/sign_in_link_given.hpp"
+#include "coursegate/events/sign_in_link_issued.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <nlohmann/json.hpp>
@@ -90,7 +90,7 @@ std::optional<base::time_point> save_sign_in_link(db::transaction& tx, const act
 
 void publish_sign_in_link_issued(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
-    events::sign_in_link_given given;
+    events::sign_in_link_issued given;
     given.user_id = user_id;
     outbox::add(tx, service_name, given, cause_of(by));
 }

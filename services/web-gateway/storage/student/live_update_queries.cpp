@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(page_subscriber, (), (stepik_user_id, courses, has_news))
 namespace {
 
 const std::vector<std::string> ignored_event_types{
-    "audit_requested", "audit_completed", "boom_code_rotated", "notice_sent", "notice_wanted"};
+    "audit_requested", "audit_completed", "boom_code_rotated", "notification_sent", "notification_requested"};
 
 // A page's age was measured before its request, so a few extra seconds cover the time in transit. A page
 // older than ten minutes counts as out of date without a check.

@@ -48,7 +48,7 @@ public:
     // returns).
     std::vector<dead_letter> peek(const std::string& queue, std::size_t limit);
 
-    // Scans up to `limit` messages of the `unheard` queue and republishes those with one of these routing
+    // Scans up to `limit` messages of the `unrouted` queue and republishes those with one of these routing
     // keys; the others stay. Returns the number of messages removed from the queue.
     std::size_t republish_unrouted(const std::set<std::string>& keys, std::size_t limit);
 

@@ -3,7 +3,7 @@
 // keep-queues` (topology_guard.hpp). Daemons declare nothing; their logins may not.
 //
 // Names on the broker, with prefix p:  p.events (topic, all publish to it), p.listeners (headers, queues are
-// bound to it, each twice; gets all of p.events), p.unheard (alternate exchange of both: topic, events only,
+// bound to it, each twice; gets all of p.events), p.unrouted (alternate exchange of both: topic, events only,
 // and its one quorum queue, max-length 10,000, drop-head), p.<service>.copies (direct: a service publishes to
 // its own queues through it), p.<queue>, p.<queue>.retry.<delay> (message TTL, dead-letters back to
 // p.<queue>), p.<queue>.dead. All queues are quorum queues; at-least-once dead-lettering, reject-publish.

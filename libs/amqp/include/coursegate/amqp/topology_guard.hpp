@@ -2,7 +2,7 @@
 // may not declare anything. Synchronous, on its own connection. Every call throws base::dependency_down when
 // the connection is lost, and runtime_error when the broker refuses.
 //
-// A crash is safe at any point: declarations are idempotent, and an event leaves the `unheard` queue
+// A crash is safe at any point: declarations are idempotent, and an event leaves the `unrouted` queue
 // (unroutable events) only after the broker has confirmed its copy.
 #pragma once
 
@@ -44,7 +44,7 @@ public:
     // Rebinds the queues that find_unbound() skips, because no probe would detect a lost binding there.
     void rebind_unconsumed();
 
-    // Diverts new events to the `unheard` queue, because a missing queue would lose them permanently. Also tells
+    // Diverts new events to the `unrouted` queue, because a missing queue would lose them permanently. Also tells
     // publishers to resend the events of the last seconds.
     void divert_events();
     void restore(); // declares and binds everything, and lets events pass again

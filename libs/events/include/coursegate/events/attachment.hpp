@@ -1,4 +1,4 @@
-// The values of notice_wanted::qr_codes and notice_wanted::attachments. A ticket admits its bearer, so they are
+// The values of notification_requested::qr_codes and notification_requested::attachments. A ticket admits its bearer, so they are
 // encrypted on their way through the outbox, the broker and the bot's queue.
 #pragma once
 

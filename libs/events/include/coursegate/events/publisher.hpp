@@ -20,7 +20,7 @@ struct outgoing
 
 enum class delivery
 {
-    confirmed, // accepted by every subscribed queue, or by `unheard` if no queue subscribes yet
+    confirmed, // accepted by every subscribed queue, or by `unrouted` if no queue subscribes yet
     refused,   // nacked, or no queue at all: publish again later under the same id
     unknown,   // no confirm before the deadline or the connection broke: publish again under the same id
 };

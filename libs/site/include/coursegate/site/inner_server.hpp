@@ -62,7 +62,7 @@ struct inner_settings
     base::secret token; // the token that web-gateway signs with
 };
 
-inner_settings read_inner_settings(runtime::environment& env); // INNER_PORT, GATEWAY_TOKEN
+inner_settings read_inner_settings(runtime::environment& env); // INTERNAL_PORT, GATEWAY_TOKEN
 
 // Compares the table with slice.json. Returns a line for each route that only one of them has; empty if they
 // agree.

@@ -8,7 +8,7 @@ namespace coursegate::slices {
 
 struct notification_topic
 {
-    std::string name;  // as in notice_wanted
+    std::string name;  // as in notification_requested
     std::string title; // a translatable text
 };
 

@@ -111,8 +111,8 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
 
 } // namespace
 
-async::task<events::verdict> on_stars_invoice_wanted::operator()(
-    const events::stars_invoice_wanted& e, events::message_context&) const
+async::task<events::verdict> on_stars_invoice_requested::operator()(
+    const events::stars_invoice_requested& e, events::message_context&) const
 {
     const auto query = [&](db::transaction& tx) { return has_invoice(tx, e.payment_id); };
     const bool is_there = co_await ctx.db.read_once(query);
@@ -144,8 +144,8 @@ async::task<events::verdict> on_stars_invoice_wanted::operator()(
     co_return events::verdict::ack();
 }
 
-async::task<events::verdict> on_stars_refund_wanted::operator()(
-    const events::stars_refund_wanted& e, events::message_context&) const
+async::task<events::verdict> on_stars_refund_requested::operator()(
+    const events::stars_refund_requested& e, events::message_context&) const
 {
     const auto query = [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); };
     const auto known = co_await ctx.db.read_once(query);
@@ -175,8 +175,8 @@ async::task<events::verdict> on_stars_refund_wanted::operator()(
 }
 
 // A rejection is final: the subscription has ended already, or cannot be ended by us. billing refunds any further charge.
-async::task<events::verdict> on_stars_cancellation_wanted::operator()(
-    const events::stars_cancellation_wanted& e, events::message_context&) const
+async::task<events::verdict> on_stars_cancellation_requested::operator()(
+    const events::stars_cancellation_requested& e, events::message_context&) const
 {
     const auto query = [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); };
     const auto known = co_await ctx.db.read_once(query);

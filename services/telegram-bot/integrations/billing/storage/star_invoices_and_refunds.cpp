@@ -1,7 +1,7 @@
 #include "integrations/billing/storage/star_invoices_and_refunds.hpp"
 
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/events/stars_answered.hpp"
+#include "coursegate/events/stars_request_completed.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 namespace coursegate::telegram_bot {
@@ -72,7 +72,7 @@ void add_invoice(db::transaction& tx, const star_invoice& i)
     if (tx.exec(insert_invoice, i.payment_id, i.link, i.refusal).affected_rows() == 0)
         return;
     tx.exec(insert_cursor, i.bot);
-    outbox::add(tx, "telegram-bot", events::stars_answered{i.payment_id});
+    outbox::add(tx, "telegram-bot", events::stars_request_completed{i.payment_id});
 }
 
 std::optional<refundable_payment> find_refundable_payment(db::transaction& tx, const std::string& charge_id)
@@ -89,7 +89,7 @@ void record_refund_rejected(db::transaction& tx, const std::string& charge_id, c
     const std::string& refusal)
 {
     for (const auto& r : tx.exec(update_refused, charge_id, request_id, refusal))
-        outbox::add(tx, "telegram-bot", events::stars_answered{db::get<base::uuid>(r, "payment_id")});
+        outbox::add(tx, "telegram-bot", events::stars_request_completed{db::get<base::uuid>(r, "payment_id")});
 }
 
 void record_renewal_stopped(db::transaction& tx, const std::string& charge_id)

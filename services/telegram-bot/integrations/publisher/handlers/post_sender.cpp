@@ -48,11 +48,11 @@ post_call_result parse_post_response(const post_call& call, const base::result<t
     return {is_absent ? "absent" : "refused", text};
 }
 
-struct on_post_wanted
+struct on_post_requested
 {
     db::pool& database;
 
-    async::task<events::verdict> operator()(const events::post_wanted& e, events::message_context&) const
+    async::task<events::verdict> operator()(const events::post_requested& e, events::message_context&) const
     {
         const auto store = [&](db::transaction& tx) { save_post_request(tx, e); };
         co_await database.transact(store);
@@ -74,8 +74,8 @@ post_sender::post_sender(async::executor ex, db::pool& database, telegram_client
 
 void post_sender::subscribe(events::subscriptions& to)
 {
-    to.on<events::post_wanted>(
-        "telegram-bot.posts", "telegram_bot.on_post_wanted", on_post_wanted{database_});
+    to.on<events::post_requested>(
+        "telegram-bot.posts", "telegram_bot.on_post_requested", on_post_requested{database_});
 }
 
 async::task<void> post_sender::stop()

@@ -22,7 +22,7 @@ public:
     post_sender(async::executor ex, db::pool& database, telegram_client& telegram,
         const std::vector<bot>& bots, const rate_limits& l);
 
-    // Stores each post_wanted. After a crash the event comes again, and a stored revision changes nothing.
+    // Stores each post_requested. After a crash the event comes again, and a stored revision changes nothing.
     void subscribe(events::subscriptions& to);
 
     std::string_view name() const override { return "posts"; }

@@ -3,7 +3,7 @@
 #include "storage/send_queue.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/post_answered.hpp"
+#include "coursegate/events/post_status_changed.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <nlohmann/json.hpp>
@@ -60,7 +60,7 @@ constexpr db::statement delete_old_posts{"telegram.delete_old_posts",
 
 constexpr std::size_t max_post_calls = 16; // of one claim
 
-std::string post_body_json(const events::post_wanted& e)
+std::string post_body_json(const events::post_requested& e)
 {
     using nlohmann::json;
     json out{{"text", e.text}, {"parse_mode", "HTML"}, {"link_preview_options", {{"is_disabled", true}}}};
@@ -77,12 +77,12 @@ std::string post_body_json(const events::post_wanted& e)
 void publish_outcome_if_final(db::transaction& tx, const base::uuid& placement_id)
 {
     if (!tx.exec(select_post_settled, placement_id).empty())
-        outbox::add(tx, "telegram-bot", events::post_answered{placement_id});
+        outbox::add(tx, "telegram-bot", events::post_status_changed{placement_id});
 }
 
 } // namespace
 
-void save_post_request(db::transaction& tx, const events::post_wanted& e)
+void save_post_request(db::transaction& tx, const events::post_requested& e)
 {
     const auto stored = tx.exec(upsert_wanted_post, e.placement_id, e.channel_id, e.revision, e.attempt,
         post_body_json(e), e.button_text ? e.button_url : std::string(), e.not_after, e.is_withdrawn);

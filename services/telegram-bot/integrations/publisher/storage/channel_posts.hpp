@@ -3,14 +3,14 @@
 //
 // A call is claimed before it is made. After a crash or a lost response the claim expires. An edit or a deletion is
 // then repeated; a new post is searched for in the chat, and sent again only if it is not there. Whatever settles a
-// post publishes post_answered in the same transaction.
+// post publishes post_status_changed in the same transaction.
 #pragma once
 
 #include "domain/rate_limits.hpp"
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "coursegate/events/post_wanted.hpp"
+#include "coursegate/events/post_requested.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -23,7 +23,7 @@ namespace coursegate::telegram_bot {
 inline const std::string posts_topic = "telegram.posts"; // for transaction::wake_after_commit
 
 // Changes nothing unless the revision is higher than the stored one.
-void save_post_request(db::transaction& tx, const events::post_wanted& e);
+void save_post_request(db::transaction& tx, const events::post_requested& e);
 
 struct post_call
 {

@@ -1,6 +1,6 @@
 #include "integrations/rewards/clients/gift_api.hpp"
 
-#include "coursegate/events/gift_answered.hpp"
+#include "coursegate/events/gift_status_changed.hpp"
 
 #include <algorithm>
 #include <array>

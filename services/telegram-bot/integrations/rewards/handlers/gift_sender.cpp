@@ -4,7 +4,7 @@
 #include "integrations/rewards/handlers/gift_catalog_sync.hpp"
 #include "integrations/rewards/storage/gift_purchases.hpp"
 
-#include "coursegate/events/gift_answered.hpp"
+#include "coursegate/events/gift_status_changed.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
@@ -158,8 +158,8 @@ async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::strin
 
 } // namespace
 
-async::task<events::verdict> on_gift_wanted::operator()(
-    const events::gift_wanted& e, events::message_context&) const
+async::task<events::verdict> on_gift_requested::operator()(
+    const events::gift_requested& e, events::message_context&) const
 {
     const auto add = [&](db::transaction& tx) { enqueue_gift(tx, e); };
     co_await ctx.bot_ctx.db.transact(add);

@@ -13,7 +13,7 @@
 #include "clients/telegram_client.hpp"
 #include "handlers/conversation/update_context.hpp"
 
-#include "coursegate/events/gift_wanted.hpp"
+#include "coursegate/events/gift_requested.hpp"
 #include "coursegate/events/subscriptions.hpp"
 
 #include <cstdint>
@@ -28,12 +28,12 @@ struct gift_context
 };
 
 // Stores the request, and sends the bot's oldest waiting gift.
-struct on_gift_wanted
+struct on_gift_requested
 {
     gift_context ctx;
 
     async::task<events::verdict> operator()(
-        const events::gift_wanted& e, events::message_context& context) const;
+        const events::gift_requested& e, events::message_context& context) const;
 };
 
 // Expires calls, settles unknown ones, and sends what waits. Call it every few seconds.

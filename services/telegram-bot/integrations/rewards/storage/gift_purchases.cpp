@@ -1,7 +1,7 @@
 #include "integrations/rewards/storage/gift_purchases.hpp"
 
 #include "coursegate/db/rows.hpp"
-#include "coursegate/events/gift_answered.hpp"
+#include "coursegate/events/gift_status_changed.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 namespace coursegate::telegram_bot {
@@ -117,7 +117,7 @@ constexpr db::statement update_gifts_not_awaited{"telegram.stop_awaiting_gifts",
 void publish_gift_outcomes(db::transaction& tx, const pqxx::result& changed)
 {
     for (const auto& purchase_id : db::column<base::uuid>(changed, "purchase_id"))
-        outbox::add(tx, "telegram-bot", events::gift_answered{purchase_id});
+        outbox::add(tx, "telegram-bot", events::gift_status_changed{purchase_id});
 }
 
 // False: the call is in none of the states `after`.
@@ -142,7 +142,7 @@ bool store_gift_outcome(
 const db::due_condition gift_is_unsettled{std::chrono::seconds(5), R"(
     exists (select from gift_calls where settled_at is null or state = 'unknown' or settled_at > now() - interval '1 minute'))"};
 
-void enqueue_gift(db::transaction& tx, const events::gift_wanted& e)
+void enqueue_gift(db::transaction& tx, const events::gift_requested& e)
 {
     tx.exec(insert_wanted_gift, e.purchase_id, e.bot, e.user_id, e.channel, e.gift_id, e.stars,
         e.text.value_or(""));

@@ -1,12 +1,12 @@
 // The ledger of gifts: one row for each purchase, from the request to its outcome. The migration draws the states.
-// Each change that rewards must know of publishes gift_answered in the same transaction.
+// Each change that rewards must know of publishes gift_status_changed in the same transaction.
 #pragma once
 
 #include "integrations/rewards/domain/gift.hpp"
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "coursegate/events/gift_wanted.hpp"
+#include "coursegate/events/gift_requested.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -17,7 +17,7 @@
 namespace coursegate::telegram_bot {
 
 // Idempotent: a purchase is stored once.
-void enqueue_gift(db::transaction& tx, const events::gift_wanted& e);
+void enqueue_gift(db::transaction& tx, const events::gift_requested& e);
 
 struct pending_gift
 {

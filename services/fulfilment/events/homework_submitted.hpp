@@ -1,0 +1,34 @@
+// homework_submitted: a buyer has used a unit of a package, and a task now waits for a worker.
+// fulfilment publishes it in the transaction that creates the task.
+#pragma once
+
+#include "coursegate/events/field_codec.hpp"
+
+namespace coursegate::fulfilment {
+
+struct homework_submitted
+{
+    static constexpr std::string_view type = "homework_submitted";
+    static constexpr int version = 1;
+
+    base::uuid task_id{};
+    std::int64_t number = 0; // the task number that people see
+    base::uuid package_id{};
+    std::string title;          // the package's
+    base::uuid user_id{};       // the account at Coursegate
+    std::int64_t course_id = 0; // Stepik's id
+
+    // "user/<uuid>"
+    std::string subject() const { return events::subject_of_user(user_id); }
+    void list(auto& m)
+    {
+        m.uuid("task_id", task_id);
+        m.id("number", number);
+        m.uuid("package_id", package_id);
+        m.text("title", title);
+        m.uuid("user_id", user_id);
+        m.id("course_id", course_id);
+    }
+};
+
+} // namespace coursegate::fulfilment

@@ -1,0 +1,36 @@
+// task_completed: the task for which a buyer used a unit is done.
+// fulfilment publishes it once per task, in the transaction that accepts the result.
+#pragma once
+
+#include "coursegate/events/field_codec.hpp"
+
+namespace coursegate::fulfilment {
+
+struct task_completed
+{
+    static constexpr std::string_view type = "task_completed";
+    static constexpr int version = 1;
+
+    base::uuid task_id{};
+    std::int64_t number = 0; // the task number that people see
+    base::uuid package_id{};
+    std::string title;                   // the package's
+    base::uuid user_id{};                // the account at Coursegate
+    std::int64_t course_id = 0;          // Stepik's id
+    std::optional<std::string> result{}; // what the worker wrote, if anything
+
+    // "user/<uuid>"
+    std::string subject() const { return events::subject_of_user(user_id); }
+    void list(auto& m)
+    {
+        m.uuid("task_id", task_id);
+        m.id("number", number);
+        m.uuid("package_id", package_id);
+        m.text("title", title);
+        m.uuid("user_id", user_id);
+        m.id("course_id", course_id);
+        m.text("result", result);
+    }
+};
+
+} // namespace coursegate::fulfilment

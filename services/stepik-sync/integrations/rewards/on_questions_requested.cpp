@@ -1,0 +1,61 @@
+#include "integrations/rewards/on_questions_requested.hpp"
+
+#include "handlers/connection_monitor.hpp"
+#include "integrations/rewards/storage/step_sources.hpp"
+
+#include "coursegate/log/log.hpp"
+
+namespace coursegate::stepik_sync {
+namespace {
+
+async::task<base::result<objects<step_source_response>>> fetch_step_sources(
+    stepik_client& stepik, const base::keyring& keys, const steps_to_read& wanted)
+{
+    if (!wanted.course.is_connected)
+        co_return base::fail(stepik_errc::busy, "the course is paused");
+    const auto app = decrypt_credentials(keys, wanted.course);
+    if (!app.has_value())
+        co_return app.error();
+    auto found = co_await stepik.fetch_step_sources(*app, wanted.step_ids);
+    if (found.has_value() && found->items.empty() && !found->missing.empty())
+        co_return base::fail(stepik_errc::forbidden, "Stepik returned none of the steps");
+    co_return found;
+}
+
+} // namespace
+
+async::task<events::verdict> on_questions_requested::operator()(
+    const events::questions_requested& e, events::message_context& context) const
+{
+    const auto find = [&](db::transaction& tx) { return find_steps_to_read(tx, e.course_id, e.request_id); };
+    const auto wanted = co_await db.transact(find);
+    if (!wanted)
+        co_return events::verdict::ack();
+    const auto found = co_await fetch_step_sources(stepik, keys, *wanted);
+    std::map<std::int64_t, std::string> blocks;
+    std::string outcome = "read";
+    if (found.has_value()) {
+        for (const auto id : found->missing)
+            blocks[id] = "";
+        for (const auto& step : found->items)
+            blocks[step.id] = step.block;
+    }
+    else {
+        outcome = is_transient_error(found.error()) ? "failed" : "refused";
+        context.log.warning("could not fetch course questions",
+            {{"course_id", e.course_id}, {"reason", found.error().detail}});
+    }
+    const auto save = [&](db::transaction& tx) {
+        save_step_sources(tx, e.course_id, e.request_id, outcome, blocks);
+    };
+    co_await db.transact(save);
+    co_return events::verdict::ack();
+}
+
+void register_exam_questions(events::subscriptions& subscriptions, const on_questions_requested& handler)
+{
+    subscriptions.on<events::questions_requested>(
+        "stepik-sync.questions", "stepik_sync.on_questions_requested", handler);
+}
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,53 @@
+#include "handlers/operations/on_audit_entry_created.hpp"
+
+#include "storage/audit_log.hpp"
+
+#include "coursegate/slices/event_senders.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// The value of audit_log.daemon.
+std::string name_of_sender(const events::message_context& context)
+{
+    if (!context.sender)
+        return "broker";
+    const auto* const owner = slices::owner_of_login(*context.sender);
+    return owner != nullptr ? owner->service : "login/" + *context.sender;
+}
+
+// Returns "" for an audit event that its daemon may write.
+std::string audit_event_error(const events::audit_entry_created& e, const events::message_context& context)
+{
+    const auto* daemon = context.sender ? slices::owner_of_login(*context.sender) : nullptr;
+    if (daemon == nullptr)
+        daemon = slices::find_slice_by_source(context.envelope.source);
+    if (daemon == nullptr)
+        return "source: " + context.envelope.source + " is not a daemon";
+    if (!daemon->may_audit(e.what))
+        return "what: " + e.what + " is not among the `audits` of " + daemon->service;
+    const auto speaks = [&](const slices::slice& s) {
+        return s.service == e.through && s.speaks_for != slices::represented::nobody;
+    };
+    if (e.through && std::none_of(slices::all().begin(), slices::all().end(), speaks))
+        return "through: " + *e.through + " is not a daemon that may act on behalf of users";
+    return {};
+}
+
+} // namespace
+
+async::task<events::verdict> on_audit_entry_created::operator()(
+    const events::audit_entry_created& e, events::message_context& context) const
+{
+    if (auto error = audit_event_error(e, context); !error.empty())
+        co_return events::verdict::dead_letter(std::move(error));
+    const auto id = context.message_id();
+    const auto daemon = name_of_sender(context);
+    auto body = [&](db::transaction& tx) { write_remote_audit(tx, id, e, daemon); };
+    co_await db_->transact(body);
+    co_return events::verdict::ack();
+}
+
+} // namespace coursegate::web_gateway
