@@ -36,15 +36,15 @@ def set_up_shop(author, control, course, title, prices, about="", for_buyers=Fal
     author.send("/admin/sales", "/admin/sales", name="Coursegate School", contact="school@example.org")
     author.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
     for provider, settings in (("yookassa", SHOP), ("stripe", STRIPE), ("crypto_pay", APP)):
-        path = f"/admin/sales/money/{provider}"
+        path = f"/admin/sales/payment-methods/{provider}"
         url = re.search(r'id="notices"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
         control("PUT", f"payments/{provider.replace('_', '-')}", {"notice_url": url})
     author.send(
-        "/admin/sales/money/stripe", "/admin/sales/money/stripe", notice_secret="whsec_sandbox"
+        "/admin/sales/payment-methods/stripe", "/admin/sales/payment-methods/stripe", notice_secret="whsec_sandbox"
     )  # known once the webhook URL is registered with Stripe
-    author.send("/admin/sales/money/crypto_pay", "/admin/sales/money/crypto_pay/state", state="on")
+    author.send("/admin/sales/payment-methods/crypto_pay", "/admin/sales/payment-methods/crypto_pay/state", state="on")
     if "XTR" in prices:  # the school's bot takes them
-        author.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
+        author.send("/admin/sales/payment-methods/stars", "/admin/sales/payment-methods/stars", receipts="nobody")
     if for_buyers:
         author.send("/admin/sales/products", f"/admin/sales/courses/{course}", for_buyers="yes")
     product = put_on_sale(
@@ -178,7 +178,7 @@ def add_sample_submissions(author, buyer, email, product):
     """Gives the buyer the product and sends two submissions, one of which the author reviews."""
     author.send("/admin/sales/orders", "/admin/sales/orders", email=email, product=product)
     for url, text in (
-        ("https://github.com/ann/first-steps", "Правильно ли я использую цикл?"),
+        ("https://github.com/ann/setup-checklist", "Правильно ли я использую цикл?"),
         ("https://github.com/ann/tables", "Посмотрите, пожалуйста, второе задание."),
     ):
         buyer.send("/work", "/work/", address=url, words=text)

@@ -91,7 +91,7 @@ paths:
   /v1/me:
     get:
       tags: [own]
-      operationId: ownAccount
+      operationId: getOwnAccount
       x-scope: me
       summary: Get your profile, notification settings and API keys
       security: &by_session_or_key
@@ -137,7 +137,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     patch:
       tags: [own]
-      operationId: changeOwnAccount
+      operationId: updateOwnAccount
       x-scope: me
       summary: Update your name, language, time zone and notification settings
       description: >-
@@ -159,7 +159,7 @@ paths:
                 last_name: {type: string, maxLength: 100}
                 locale: {$ref: '#/components/schemas/Locale'}
                 time_zone: {type: string, description: "An IANA name, such as Europe/Kyiv."}
-                notices: {$ref: '#/components/schemas/Notices'}
+                notices: {$ref: '#/components/schemas/NotificationSettings'}
             example: {time_zone: Europe/Kyiv, notices: {by_telegram: false, quiet_from: '22:00', quiet_to: '07:30'}}
       responses:
         '200':
@@ -178,7 +178,7 @@ paths:
   /v1/me/dashboard:
     get:
       tags: [own]
-      operationId: ownDashboard
+      operationId: getOwnDashboard
       x-scope: me
       summary: Get your course dashboard
       description: >-
@@ -211,7 +211,7 @@ paths:
                       properties:
                         course_id: {$ref: '#/components/schemas/StepikId'}
                         title: {type: string}
-                        last_read_at: {$ref: '#/components/schemas/MaybeTime'}
+                        last_read_at: {$ref: '#/components/schemas/NullableTime'}
                         fresh: {type: string, description: "When progress was last synced from Stepik, as text."}
                         may_check: {type: boolean, description: Whether a progress refresh can be requested now.}
                         check: {type: string, description: The result or estimated duration of the last refresh; may be empty.}
@@ -245,7 +245,7 @@ paths:
               example:
                 language: en
                 moves: false
-                next: &ownLesson
+                next: &getOwnLesson
                   course_id: 247644
                   lesson_id: 1140055
                   title: Loops
@@ -277,7 +277,7 @@ paths:
                         passed: 0
                         passable: 1
                         open: 0
-                        lessons: [*ownLesson]
+                        lessons: [*getOwnLesson]
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/NobodySignedIn'}
@@ -288,7 +288,7 @@ paths:
   /v1/me/stream:
     get:
       tags: [own]
-      operationId: ownStream
+      operationId: streamOwnUpdates
       x-scope: me
       summary: Subscribe to your updates
       description: >-
@@ -317,7 +317,7 @@ paths:
   /v1/me/lessons/{id}:
     get:
       tags: [own]
-      operationId: ownLesson
+      operationId: getOwnLesson
       x-scope: me
       summary: Get a lesson and its access status
       description: >-
@@ -352,7 +352,7 @@ paths:
                             is: {type: string}
                       rule: {$ref: '#/components/schemas/GoverningRule'}
                       progress: {$ref: '#/components/schemas/Progress'}
-                      last_read_at: {$ref: '#/components/schemas/MaybeTime'}
+                      last_read_at: {$ref: '#/components/schemas/NullableTime'}
                       parts:
                         type: array
                         description: Its videos, once it is unlocked.
@@ -415,7 +415,7 @@ paths:
   /v1/me/checks:
     post:
       tags: [own]
-      operationId: checkMeNow
+      operationId: refreshOwnProgress
       x-scope: me
       summary: Refresh your progress
       description: >-
@@ -467,7 +467,7 @@ paths:
   /v1/me/sessions:
     get:
       tags: [own]
-      operationId: ownSessions
+      operationId: listOwnSessions
       x-scope: me
       summary: List your sessions
       security: *by_session_or_key
@@ -577,7 +577,7 @@ paths:
   /v1/me/data:
     get:
       tags: [own]
-      operationId: ownData
+      operationId: exportOwnData
       x-scope: me
       summary: Export your personal data
       description: The export contains no secrets.
@@ -617,7 +617,7 @@ paths:
   /v1/me/sign-in-links:
     post:
       tags: [own]
-      operationId: makeOwnSignInLink
+      operationId: createOwnSignInLink
       x-scope: none
       summary: Create a one-time sign-in link for yourself
       description: >-
@@ -741,10 +741,10 @@ paths:
               example: {error: wrong_code, message: Incorrect verification code., field: code}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/telegram-links/letters:
+  /v1/telegram-links/emails:
     post:
       tags: [people]
-      operationId: mailTelegramCode
+      operationId: emailTelegramCode
       x-scope: none
       summary: Email a verification code to a Telegram user
       description: >-
@@ -795,7 +795,7 @@ paths:
   /v1/telegram-links/pages:
     post:
       tags: [people]
-      operationId: makeTelegramPage
+      operationId: createTelegramLinkPage
       x-scope: none
       summary: Create a URL where a signed-in user can link a Telegram account
       description: >-
@@ -987,7 +987,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     patch:
       tags: [people]
-      operationId: changeUser
+      operationId: updateUser
       x-scope: people
       summary: Update a user, or link a Stepik account
       description: >-
@@ -1051,7 +1051,7 @@ paths:
 
     delete:
       tags: [people]
-      operationId: eraseUser
+      operationId: deleteUser
       x-scope: none
       summary: Delete a user
       description: >-
@@ -1117,7 +1117,7 @@ paths:
       - $ref: '#/components/parameters/UserId'
     get:
       tags: [people]
-      operationId: userLessons
+      operationId: listUserLessons
       x-scope: read
       summary: List a user's lessons and their status
       description: Covers the courses visible to the caller. See `/v1/why` for details of a lesson.
@@ -1149,7 +1149,7 @@ paths:
                               lesson_id: {$ref: '#/components/schemas/StepikId'}
                               title: {type: string}
                               state: {type: string, enum: [open, moving, locked]}
-                              stage: {$ref: '#/components/schemas/Stage'}
+                              stage: {$ref: '#/components/schemas/AccessStatus'}
                               sentence: {type: string, description: The text shown to the student.}
               example:
                 courses:
@@ -1170,11 +1170,11 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
       tags: [people]
-      operationId: orderLessons
+      operationId: updateLessonAccess
       x-scope: grants
       summary: Unlock or lock lessons for a user in bulk
       description: >-
-        The operation is atomic. Each lesson gets its own request, as in `/v1/grants` and `/v1/revokes`; poll
+        The operation is atomic. Each lesson gets its own request, as in `/v1/grants` and `/v1/revocations`; poll
         `/v1/requests/{request_id}` for its result. The audit log and timeline show one entry. A POST to `undo` within
         an hour reverts all of them.
       parameters:
@@ -1195,7 +1195,7 @@ paths:
                 lessons: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/StepikId'}}
                 all: {type: boolean, default: false}
                 reason: {$ref: '#/components/schemas/Reason'}
-                for_student: {$ref: '#/components/schemas/ForStudent'}
+                for_student: {$ref: '#/components/schemas/MessageToStudent'}
             example: {course: 247644, what: open, lessons: [1140055], reason: was ill for a month, for_student: Welcome back.}
       responses:
         '202':
@@ -1277,7 +1277,7 @@ paths:
       - $ref: '#/components/parameters/UserId'
     get:
       tags: [people]
-      operationId: userTimeline
+      operationId: getUserTimeline
       x-scope: read
       summary: Get a user's timeline
       description: Events in the courses visible to the caller, and actions that concern the user.
@@ -1384,7 +1384,7 @@ paths:
   /v1/sign-in-links:
     post:
       tags: [people]
-      operationId: makeSignInLink
+      operationId: createSignInLink
       x-scope: none
       summary: Create a one-time sign-in link for a user
       description: >-
@@ -1464,7 +1464,7 @@ paths:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [people]
-      operationId: getStudentEnd
+      operationId: getStudentExpiry
       x-scope: read
       summary: Get a student's access expiry
       responses:
@@ -1478,7 +1478,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
       tags: [people]
-      operationId: putStudentEnd
+      operationId: putStudentExpiry
       x-scope: grants
       summary: Set a student's access expiry
       description: >-
@@ -1510,7 +1510,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     delete:
       tags: [people]
-      operationId: removeStudentEnd
+      operationId: removeStudentExpiry
       x-scope: grants
       summary: Remove a student's access expiry
       description: Videos locked by the expiry are unlocked again.
@@ -1691,7 +1691,7 @@ paths:
       - $ref: '#/components/parameters/UserId'
     get:
       tags: [people]
-      operationId: userRoles
+      operationId: listUserRoles
       x-scope: read
       summary: List a user's roles
       responses:
@@ -1713,7 +1713,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
       tags: [people]
-      operationId: giveRole
+      operationId: assignRole
       x-scope: none
       summary: Assign a role
       description: >-
@@ -1756,7 +1756,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     delete:
       tags: [people]
-      operationId: takeRole
+      operationId: removeRole
       x-scope: none
       summary: Remove a role
       description: Removing a role that the user does not have is not audited.
@@ -1923,7 +1923,7 @@ paths:
   /v1/imports/{id}/rows:
     get:
       tags: [people]
-      operationId: importRows
+      operationId: listImportRows
       x-scope: read
       summary: List import rows and their outcomes
       parameters:
@@ -2014,7 +2014,7 @@ paths:
   /v1/imports/{id}/codes:
     post:
       tags: [people]
-      operationId: takeImportCodes
+      operationId: retrieveImportCodes
       x-scope: people
       summary: Get the generated access codes
       description: Covers rows that had no code. The request is recorded in the audit log.
@@ -2136,7 +2136,7 @@ paths:
           description: Found.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/WholeCourse'}
+              schema: {$ref: '#/components/schemas/CourseDetails'}
               example:
                 course_id: 247644
                 title: Sample course
@@ -2355,7 +2355,7 @@ paths:
                 required: [state, finished_at, students, pages_done, pages_expected, problems]
                 properties:
                   state: {type: string, enum: [running, done]}
-                  finished_at: {$ref: '#/components/schemas/MaybeTime'}
+                  finished_at: {$ref: '#/components/schemas/NullableTime'}
                   students: {type: integer}
                   pages_done: {type: integer}
                   pages_expected: {type: integer}
@@ -2369,12 +2369,12 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/courses/{course_id}/try-keys:
+  /v1/courses/{course_id}/key-checks:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     post:
       tags: [courses]
-      operationId: tryKeys
+      operationId: checkCourseKeys
       x-scope: courses
       summary: Test a course's Stepik and Boomstream keys
       description: >-
@@ -2398,7 +2398,7 @@ paths:
                       type: object
                       required: [fault, sentence]
                       properties:
-                        fault: {$ref: '#/components/schemas/CourseFault'}
+                        fault: {$ref: '#/components/schemas/CourseProblem'}
                         sentence: {type: string}
               example:
                 good: false
@@ -2440,7 +2440,7 @@ paths:
                         subscription_code: {type: string}
                         problem:
                           nullable: true
-                          allOf: [{$ref: '#/components/schemas/CourseFault'}]
+                          allOf: [{$ref: '#/components/schemas/CourseProblem'}]
                         videos:
                           type: array
                           items:
@@ -2552,7 +2552,7 @@ paths:
               additionalProperties: false
               required: [rights]
               properties:
-                rights: {$ref: '#/components/schemas/TeamRights'}
+                rights: {$ref: '#/components/schemas/TeamPermissions'}
                 reason: {$ref: '#/components/schemas/Reason'}
             example: {rights: [students, homework]}
       responses:
@@ -2566,7 +2566,7 @@ paths:
                 rights: [students, homework]
                 expires_at: '2026-03-04T10:00:00Z'
                 accepted_by: null
-                link: https://school.example/invitation-to-team/3f2a
+                link: https://school.example/team-invitations/3f2a
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -2580,7 +2580,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     delete:
       tags: [courses]
-      operationId: withdrawTeamInvitation
+      operationId: revokeTeamInvitation
       x-scope: courses
       summary: Revoke an invitation, accepted or not
       parameters:
@@ -2634,7 +2634,7 @@ paths:
               additionalProperties: false
               required: [rights]
               properties:
-                rights: {$ref: '#/components/schemas/TeamRights'}
+                rights: {$ref: '#/components/schemas/TeamPermissions'}
                 reason: {$ref: '#/components/schemas/Reason'}
             example: {rights: [students, homework]}
       responses:
@@ -2719,7 +2719,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
       tags: [courses]
-      operationId: changeSubscription
+      operationId: migrateSubscription
       x-scope: courses
       summary: Migrate to a subscription of type single, with a code for each student and video
       description: >-
@@ -3063,7 +3063,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
       tags: [courses]
-      operationId: putManyMedia
+      operationId: updateMedia
       x-scope: courses
       summary: Set videos in bulk
       description: >-
@@ -3174,7 +3174,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
       tags: [courses]
-      operationId: putWholeMedia
+      operationId: replaceMedia
       x-scope: courses
       summary: Replace the media map
       description: Like `POST`, but removes videos that are not listed. `dry_run` returns the difference.
@@ -3229,7 +3229,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     get:
       tags: [help]
-      operationId: faqLists
+      operationId: listFaqs
       x-scope: read
       summary: List the FAQs that you can edit
       responses:
@@ -3255,7 +3255,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     patch:
       tags: [help]
-      operationId: changeFaqEntry
+      operationId: updateFaqEntry
       x-scope: courses
       summary: Update or move an FAQ entry
       parameters:
@@ -3447,7 +3447,7 @@ paths:
   /v1/me/questions:
     get:
       tags: [help]
-      operationId: ownQuestions
+      operationId: listOwnQuestions
       x-scope: me
       summary: List your support requests and replies
       security: *by_session_or_key
@@ -3637,12 +3637,12 @@ paths:
         '409': {$ref: '#/components/responses/KeyReused'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/courses/{course_id}/left:
+  /v1/courses/{course_id}/former-students:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [courses]
-      operationId: courseLeavers
+      operationId: listFormerStudents
       x-scope: read
       summary: List students who left the Stepik course but still have access
       description: Videos stay unlocked until access is revoked manually. Returns the 200 most recent students.
@@ -3680,7 +3680,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
       tags: [courses]
-      operationId: closeForLeavers
+      operationId: revokeFormerStudents
       x-scope: grants
       summary: Revoke access for students who left
       description: Locks all their lessons in the course. A POST to `undo` within an hour reverts it.
@@ -3698,7 +3698,7 @@ paths:
               properties:
                 people: {type: array, items: {type: string, format: uuid}, description: The students to include. Defaults to the 200 who left most recently. Repeat until lessons is 0.}
                 reason: {$ref: '#/components/schemas/Reason'}
-                for_student: {$ref: '#/components/schemas/ForStudent'}
+                for_student: {$ref: '#/components/schemas/MessageToStudent'}
             example: {reason: left the course}
       responses:
         '202':
@@ -3720,12 +3720,12 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/courses/{course_id}/gains:
+  /v1/courses/{course_id}/rule-preview:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [courses]
-      operationId: ruleGains
+      operationId: previewRule
       x-scope: read
       summary: Preview an access rule
       description: >-
@@ -3795,7 +3795,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/OrderAboutLesson'}
+            schema: {$ref: '#/components/schemas/LessonAccessRequest'}
             example: {user: anna@example.org, course: 247644, lesson: 1140055, reason: solved it on paper, for_student: Well done.}
       responses: &order_responses
         '202':
@@ -3893,7 +3893,7 @@ paths:
               example: {error: lesson_not_found, message: No lesson 999 is known there., field: lesson}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/revokes:
+  /v1/revocations:
     post:
       tags: [orders]
       operationId: requestRevoke
@@ -3906,10 +3906,10 @@ paths:
       requestBody: *order
       responses: *order_responses
 
-  /v1/devices:
+  /v1/device-resets:
     post:
       tags: [orders]
-      operationId: giveDevices
+      operationId: resetDeviceLimit
       x-scope: grants
       summary: Reset a student's device limit
       description: >-
@@ -4041,7 +4041,7 @@ paths:
                           required: [state, finished_at, detail]
                           properties:
                             state: {type: string}
-                            finished_at: {$ref: '#/components/schemas/MaybeTime'}
+                            finished_at: {$ref: '#/components/schemas/NullableTime'}
                             detail: {type: string, nullable: true, description: Why it failed.}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
@@ -4219,14 +4219,14 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/trouble:
+  /v1/problems:
     get:
       tags: [trouble]
-      operationId: listTrouble
+      operationId: listProblems
       x-scope: read
       summary: List problems that need manual action
       description: >-
-        Includes problems from Stepik syncs, Boomstream calls and reconciliations, as on `/admin/trouble`. Authors see
+        Includes problems from Stepik syncs, Boomstream calls and reconciliations, as on `/admin/problems`. Authors see
         only their own courses. A failure that is retried automatically appears in `/v1/failures` immediately, and here
         after two minutes.
       parameters:
@@ -4258,8 +4258,8 @@ paths:
                             calls_late: calls have not gone out for three minutes; stepik: keys or permissions block the
                             sync; boomstream: it refuses the key; subscription_gone: a subscription of the course is
                             unknown there; refused: grants that need manual action, see `/v1/failures`; devices: a
-                            student has reached the device limit, see `/v1/devices`; foreign_buyers: see
-                            `/v1/courses/{course_id}/foreign-buyers`; buyers_missing: Boomstream has lost more buyers
+                            student has reached the device limit, see `/v1/device-resets`; foreign_buyers: see
+                            `/v1/courses/{course_id}/external-buyers`; buyers_missing: Boomstream has lost more buyers
                             than one reconciliation can restore; codes_shared: students of several authors keep a code
                             that all of these know, because Boomstream did not accept a new one; subscription_type,
                             move_stopped: see `/v1/courses/{course_id}/subscription`; free_lessons: see
@@ -4269,7 +4269,7 @@ paths:
                         detail: {type: string, description: The message from Stepik or Boomstream; may be empty.}
                         advice: {type: string, description: How to fix it.}
                         people: {type: integer, minimum: 0, description: The number of affected students; 0 if unknown.}
-                        since: {$ref: '#/components/schemas/MaybeTime'}
+                        since: {$ref: '#/components/schemas/NullableTime'}
                         user_id: {type: string, format: uuid, nullable: true, description: Set if the problem affects a single student.}
                         email: {type: string, nullable: true}
                         page: {type: string, description: The site path where it can be fixed.}
@@ -4364,7 +4364,7 @@ paths:
                 required: [paused, since, by, reason, waiting]
                 properties:
                   paused: {type: boolean}
-                  since: {$ref: '#/components/schemas/MaybeTime'}
+                  since: {$ref: '#/components/schemas/NullableTime'}
                   by: {type: string, nullable: true}
                   reason: {type: string, nullable: true}
                   waiting:
@@ -4389,7 +4389,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     put:
       tags: [trouble]
-      operationId: switchBoomstreamWrites
+      operationId: updateBoomstreamWrites
       x-scope: grants
       summary: Pause or resume Boomstream writes
       description: >-
@@ -4419,12 +4419,12 @@ paths:
         '409': {$ref: '#/components/responses/KeyReused'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/courses/{course_id}/foreign-buyers:
+  /v1/courses/{course_id}/external-buyers:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [trouble]
-      operationId: listForeignBuyers
+      operationId: listExternalBuyers
       x-scope: read
       summary: List external Boomstream buyers
       description: >-
@@ -4452,7 +4452,7 @@ paths:
                         email: {type: string}
                         subscription_code: {type: string}
                         lessons: {type: integer, minimum: 0, description: How many lessons of the course the subscription unlocks.}
-                        ends_at: {$ref: '#/components/schemas/MaybeTime'}
+                        ends_at: {$ref: '#/components/schemas/NullableTime'}
                         left_alone: {type: boolean, description: Staff chose to ignore this buyer.}
                         user_id: {type: string, format: uuid, nullable: true, description: The student with this email address.}
                   count: {type: integer, minimum: 0}
@@ -4479,7 +4479,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
       tags: [orders]
-      operationId: decideOnForeignBuyers
+      operationId: resolveExternalBuyers
       x-scope: grants
       summary: Import or ignore external buyers
       description: >-
@@ -4570,7 +4570,7 @@ paths:
                         grants: {type: integer, minimum: 1}
                         people: {type: integer, minimum: 1}
                         since: {$ref: '#/components/schemas/Time'}
-                        next_try_at: {$ref: '#/components/schemas/MaybeTime'}
+                        next_try_at: {$ref: '#/components/schemas/NullableTime'}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 failures:
@@ -4644,10 +4644,10 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/parked-messages:
+  /v1/dead-letters:
     get:
       tags: [trouble]
-      operationId: listParked
+      operationId: listDeadLetterQueues
       x-scope: read
       summary: List dead-letter queues
       description: For ops and admins.
@@ -4679,12 +4679,12 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/parked-messages/{queue}:
+  /v1/dead-letters/{queue}:
     parameters:
       - {name: queue, in: path, required: true, schema: {type: string}, example: boomstream-grant.passes}
     get:
       tags: [trouble]
-      operationId: previewParked
+      operationId: listDeadLetters
       x-scope: read
       summary: List the dead letters of a queue
       description: Returns the matches among the first 20,000 messages. This is also a preview of the POST.
@@ -4753,7 +4753,7 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
     post:
       tags: [trouble]
-      operationId: putBackParked
+      operationId: redriveDeadLetters
       x-scope: grants
       summary: Redrive dead letters
       description: >-
@@ -4817,7 +4817,7 @@ paths:
       - {name: redrive_id, in: path, required: true, schema: {type: string, format: uuid}}
     get:
       tags: [trouble]
-      operationId: redriveResult
+      operationId: getRedrive
       x-scope: read
       summary: Get the results of a redrive
       description: Kept for 30 days.
@@ -4863,10 +4863,10 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/grants/times:
+  /v1/grants/latency:
     get:
       tags: [looking]
-      operationId: accessTimes
+      operationId: getGrantLatency
       x-scope: read
       summary: Get today's latency from passed lesson to unlocked video
       description: >-
@@ -4887,12 +4887,12 @@ paths:
                 type: object
                 required: [today, hours]
                 properties:
-                  today: {$ref: '#/components/schemas/Times'}
+                  today: {$ref: '#/components/schemas/LatencyPercentiles'}
                   hours:
                     type: array
                     items:
                       allOf:
-                        - $ref: '#/components/schemas/Times'
+                        - $ref: '#/components/schemas/LatencyPercentiles'
                         - type: object
                           required: [from]
                           properties:
@@ -4944,12 +4944,12 @@ paths:
         '404': {$ref: '#/components/responses/CourseNotFound'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
-  /v1/courses/{course_id}/numbers:
+  /v1/courses/{course_id}/analytics:
     parameters:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [looking]
-      operationId: courseNumbers
+      operationId: getCourseAnalytics
       x-scope: read
       summary: Get course analytics
       description: >-
@@ -5020,7 +5020,7 @@ paths:
       - $ref: '#/components/parameters/CourseId'
     get:
       tags: [looking]
-      operationId: courseStudents
+      operationId: listCourseStudents
       x-scope: read
       summary: List the students behind a course metric
       parameters:
@@ -5047,9 +5047,9 @@ paths:
                         user_id: {type: string, format: uuid, nullable: true, description: null without an account here.}
                         email: {type: string}
                         name: {type: string}
-                        date_joined: {$ref: '#/components/schemas/MaybeTime'}
-                        last_viewed: {$ref: '#/components/schemas/MaybeTime'}
-                        passed_before: {$ref: '#/components/schemas/MaybeTime'}
+                        date_joined: {$ref: '#/components/schemas/NullableTime'}
+                        last_viewed: {$ref: '#/components/schemas/NullableTime'}
+                        passed_before: {$ref: '#/components/schemas/NullableTime'}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 students:
@@ -5072,7 +5072,7 @@ paths:
   /v1/audit-log:
     get:
       tags: [looking]
-      operationId: auditLog
+      operationId: listAuditLog
       x-scope: read
       summary: List audit log entries
       description: Every write by a person or a tool, newest first. Secrets are never recorded.
@@ -5174,7 +5174,7 @@ paths:
           description: The access trace.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Why'}
+              schema: {$ref: '#/components/schemas/AccessExplanation'}
               example:
                 open: false
                 stage: steps_missing
@@ -5319,8 +5319,8 @@ components:
             required: [course_id, access_until, course_access_until, stays_open]
             properties:
               course_id: {$ref: '#/components/schemas/StepikId'}
-              access_until: {$ref: '#/components/schemas/MaybeTime'}
-              course_access_until: {$ref: '#/components/schemas/MaybeTime'}
+              access_until: {$ref: '#/components/schemas/NullableTime'}
+              course_access_until: {$ref: '#/components/schemas/NullableTime'}
               stays_open:
                 type: array
                 description: Purchases and gifts that outlast the student's access expiry.
@@ -5329,7 +5329,7 @@ components:
                   required: [cause, until, lessons]
                   properties:
                     cause: {type: string}
-                    until: {$ref: '#/components/schemas/MaybeTime'}
+                    until: {$ref: '#/components/schemas/NullableTime'}
                     lessons: {type: integer, nullable: true, description: How many; null for the whole course.}
           example:
             course_id: 247644
@@ -5477,7 +5477,7 @@ components:
           required: [time_zone, notices, roles, identities, api_keys]
           properties:
             time_zone: {type: string}
-            notices: {$ref: '#/components/schemas/Notices'}
+            notices: {$ref: '#/components/schemas/NotificationSettings'}
             roles: {$ref: '#/components/schemas/Roles'}
             identities:
               type: array
@@ -5500,9 +5500,9 @@ components:
                   hint: {type: string, description: Its first characters.}
                   scopes: {type: array, items: {type: string, description: "as the services declare them: me, read, grants, courses, people, …"}}
                   created_at: {$ref: '#/components/schemas/Time'}
-                  expires_at: {$ref: '#/components/schemas/MaybeTime'}
-                  last_used_at: {$ref: '#/components/schemas/MaybeTime'}
-    Notices:
+                  expires_at: {$ref: '#/components/schemas/NullableTime'}
+                  last_used_at: {$ref: '#/components/schemas/NullableTime'}
+    NotificationSettings:
       type: object
       description: The notification channel and quiet hours. Set both the start and the end, or neither.
       properties:
@@ -5512,9 +5512,9 @@ components:
           type: object
           additionalProperties: {type: boolean}
           description: Whether each topic is on, such as `lessons`, `expiry` and `news`. Modules add topics. Omitted ones stay.
-        quiet_from: {$ref: '#/components/schemas/Clock'}
-        quiet_to: {$ref: '#/components/schemas/Clock'}
-    Clock: {type: string, nullable: true, pattern: '^[0-2][0-9]:[0-5][0-9]$', description: In the user's time zone.}
+        quiet_from: {$ref: '#/components/schemas/TimeOfDay'}
+        quiet_to: {$ref: '#/components/schemas/TimeOfDay'}
+    TimeOfDay: {type: string, nullable: true, pattern: '^[0-2][0-9]:[0-5][0-9]$', description: In the user's time zone.}
     OwnLesson:
       type: object
       required: [course_id, lesson_id, title, path, state, state_word, sentence, action, link]
@@ -5575,7 +5575,7 @@ components:
     Locale: {type: string, enum: [ru, uk, en], default: ru}
     Key: {type: string, minLength: 1, maxLength: 512}
     Reason: {type: string, minLength: 1, maxLength: 500, description: Recorded in the audit log. Visible to staff only.}
-    ForStudent: {type: string, maxLength: 500, description: The message shown to the student. A neutral text is used if omitted or empty.}
+    MessageToStudent: {type: string, maxLength: 500, description: The message shown to the student. A neutral text is used if omitted or empty.}
     Part: {type: integer, minimum: 1, maximum: 99, description: The order of the lesson's videos.}
     MediaCode: {type: string, pattern: '^[A-Za-z0-9]{8}$', example: HOP3CJoH}
     SubscriptionCode: {type: string, pattern: '^[A-Za-z0-9_-]{1,64}$', description: "Default: the course's default."}
@@ -5584,7 +5584,7 @@ components:
     NextCursor: {type: string, nullable: true}
     UserName: {type: string, description: A user's ID or email address.}
     Time: {type: string, format: date-time}
-    Times:
+    LatencyPercentiles:
       type: object
       required: [count, p50, p95, p99]
       properties:
@@ -5592,7 +5592,7 @@ components:
         p50: {type: number}
         p95: {type: number}
         p99: {type: number}
-    MaybeTime: {type: string, format: date-time, nullable: true}
+    NullableTime: {type: string, format: date-time, nullable: true}
 
     User:
       type: object
@@ -5652,7 +5652,7 @@ components:
         lesson: {type: string, description: Its title.}
         homework_number: {type: integer, format: int64, nullable: true, description: The submission that the requester names.}
         in_bot: {type: boolean, description: The answer goes to the bot's chat.}
-        waits_since: {$ref: '#/components/schemas/MaybeTime'}
+        waits_since: {$ref: '#/components/schemas/NullableTime'}
         is_student: {type: boolean, description: The requester is enrolled in the course or has an unlocked video in it.}
         passed: {type: integer, description: The lessons of the course that the requester has passed.}
         lessons: {type: integer, description: The lessons of the course that can be passed.}
@@ -5680,7 +5680,7 @@ components:
         path: {type: string, description: A site path.}
         url: {type: string, nullable: true, description: The absolute URL; null if APP_URL is not set.}
         expires_at: {$ref: '#/components/schemas/Time'}
-    TeamRights:
+    TeamPermissions:
       type: array
       description: >-
         `sales`, `refunds` and `large_codes` apply in all courses of the author who granted them. `sign_in_links` needs
@@ -5692,7 +5692,7 @@ components:
       required: [id, rights, expires_at, accepted_by]
       properties:
         id: {type: string, format: uuid}
-        rights: {$ref: '#/components/schemas/TeamRights'}
+        rights: {$ref: '#/components/schemas/TeamPermissions'}
         expires_at: {type: string, format: date-time}
         accepted_by: {type: string, nullable: true, description: The name of the invitee awaiting confirmation.}
         link: {type: string}
@@ -5711,7 +5711,7 @@ components:
               user_id: {type: string, format: uuid}
               name: {type: string}
               email: {type: string, description: Empty for an account without one.}
-              rights: {$ref: '#/components/schemas/TeamRights'}
+              rights: {$ref: '#/components/schemas/TeamPermissions'}
               has_joined: {type: boolean, description: False for a person who has only `sales` from the team of another course.}
         invitations: {type: array, items: {$ref: '#/components/schemas/TeamInvitation'}}
     RoleName: {type: string, enum: [author, support, ops, admin]}
@@ -5780,7 +5780,7 @@ components:
         stepik_client_id: {type: string}
         has_boomstream_key: {type: boolean}
         default_subscription: {type: string, nullable: true}
-        access_until: {$ref: '#/components/schemas/MaybeTime'}
+        access_until: {$ref: '#/components/schemas/NullableTime'}
         sweep_seconds: {type: integer, nullable: true}
         contact: {type: string, nullable: true, description: "The author's contact: an email address, a Telegram username or a URL."}
         connected_at: {$ref: '#/components/schemas/Time'}
@@ -5795,14 +5795,14 @@ components:
         token_state: {type: string}
         can_view_grades: {type: boolean}
         has_learners_group: {type: boolean}
-        last_good_sweep_at: {$ref: '#/components/schemas/MaybeTime'}
-        last_structure_at: {$ref: '#/components/schemas/MaybeTime'}
+        last_good_sweep_at: {$ref: '#/components/schemas/NullableTime'}
+        last_structure_at: {$ref: '#/components/schemas/NullableTime'}
         last_error: {type: string, nullable: true}
-        checked_at: {$ref: '#/components/schemas/MaybeTime'}
+        checked_at: {$ref: '#/components/schemas/NullableTime'}
         students: {type: integer}
         pages_done: {type: integer}
         pages_expected: {type: integer}
-    CourseFault:
+    CourseProblem:
       type: string
       enum:
         - stepik_away
@@ -5827,13 +5827,13 @@ components:
       properties:
         ok: {type: boolean}
         problem: {type: string, nullable: true}
-        last_ok_at: {$ref: '#/components/schemas/MaybeTime'}
+        last_ok_at: {$ref: '#/components/schemas/NullableTime'}
         circuit: {type: string}
         rate_per_second: {type: number}
         waiting_fresh: {type: integer}
         waiting_backfill: {type: integer}
         ends_to_follow: {type: integer, minimum: 0, description: Buyers whose new access expiry has not been sent to Boomstream yet.}
-    WholeCourse:
+    CourseDetails:
       allOf:
         - $ref: '#/components/schemas/Course'
         - type: object
@@ -5859,7 +5859,7 @@ components:
                           properties:
                             media: {type: array, items: {$ref: '#/components/schemas/MediaPart'}}
                             rule: {$ref: '#/components/schemas/GoverningRule'}
-            lessons_without_video: {type: array, items: {$ref: '#/components/schemas/ShortLesson'}}
+            lessons_without_video: {type: array, items: {$ref: '#/components/schemas/LessonSummary'}}
             videos_without_lesson:
               type: array
               description: Attached to lessons that are not, or no longer, in the course.
@@ -5869,7 +5869,7 @@ components:
               description: Lessons without tasks, which unlock by the rule given here.
               items:
                 allOf:
-                  - $ref: '#/components/schemas/ShortLesson'
+                  - $ref: '#/components/schemas/LessonSummary'
                   - type: object
                     required: [rule]
                     properties:
@@ -5887,7 +5887,7 @@ components:
         position: {type: integer}
         gradable_steps: {type: integer}
         vanished: {type: boolean, description: Stepik no longer lists it.}
-    ShortLesson:
+    LessonSummary:
       type: object
       required: [lesson_id, title, module_title]
       properties:
@@ -5976,7 +5976,7 @@ components:
         scope_id: {type: integer, format: int64, nullable: true}
         days: {type: integer}
 
-    OrderAboutLesson:
+    LessonAccessRequest:
       type: object
       additionalProperties: false
       required: [user, course, lesson, reason]
@@ -5985,7 +5985,7 @@ components:
         course: {$ref: '#/components/schemas/StepikId'}
         lesson: {$ref: '#/components/schemas/StepikId'}
         reason: {$ref: '#/components/schemas/Reason'}
-        for_student: {$ref: '#/components/schemas/ForStudent'}
+        for_student: {$ref: '#/components/schemas/MessageToStudent'}
     Accepted:
       type: object
       required: [request_id, watch]
@@ -6016,7 +6016,7 @@ components:
         state: {type: string, enum: [pending, running, done, refused]}
         outcome: {type: string, nullable: true, description: "For a sync: checked, cooldown, not_enrolled, failed. For a reconciliation: done, failed."}
         detail: {type: string, nullable: true, description: Why it was rejected or failed.}
-        finished_at: {$ref: '#/components/schemas/MaybeTime'}
+        finished_at: {$ref: '#/components/schemas/NullableTime'}
         audit:
           allOf:
             - $ref: '#/components/schemas/Audit'
@@ -6032,7 +6032,7 @@ components:
         extra: {type: integer, description: Boomstream buyers without a grant.}
         wrong_end: {type: integer}
         repaired: {type: integer}
-        started_at: {$ref: '#/components/schemas/MaybeTime'}
+        started_at: {$ref: '#/components/schemas/NullableTime'}
 
     Grant:
       type: object
@@ -6045,14 +6045,14 @@ components:
         lane: {type: string, enum: [fresh, backfill]}
         attempts: {type: integer}
         provider_reason: {type: string, nullable: true, description: Boomstream's last response.}
-        next_try_at: {$ref: '#/components/schemas/MaybeTime'}
-        wanted_at: {$ref: '#/components/schemas/MaybeTime'}
-        asked_at: {$ref: '#/components/schemas/MaybeTime'}
-        confirmed_at: {$ref: '#/components/schemas/MaybeTime'}
-        revoked_at: {$ref: '#/components/schemas/MaybeTime'}
+        next_try_at: {$ref: '#/components/schemas/NullableTime'}
+        wanted_at: {$ref: '#/components/schemas/NullableTime'}
+        asked_at: {$ref: '#/components/schemas/NullableTime'}
+        confirmed_at: {$ref: '#/components/schemas/NullableTime'}
+        revoked_at: {$ref: '#/components/schemas/NullableTime'}
         revoked_by: {type: string, nullable: true}
         revoke_reason: {type: string, nullable: true}
-        end_date: {$ref: '#/components/schemas/MaybeTime'}
+        end_date: {$ref: '#/components/schemas/NullableTime'}
     ListedGrant:
       allOf:
         - $ref: '#/components/schemas/Grant'
@@ -6064,18 +6064,18 @@ components:
             course_id: {$ref: '#/components/schemas/StepikId'}
             lesson_id: {$ref: '#/components/schemas/StepikId'}
             boom_media: {type: string}
-            passed_after: {$ref: '#/components/schemas/MaybeTime'}
-            passed_before: {$ref: '#/components/schemas/MaybeTime'}
-            seen_at: {$ref: '#/components/schemas/MaybeTime'}
-            changed_at: {$ref: '#/components/schemas/MaybeTime'}
+            passed_after: {$ref: '#/components/schemas/NullableTime'}
+            passed_before: {$ref: '#/components/schemas/NullableTime'}
+            seen_at: {$ref: '#/components/schemas/NullableTime'}
+            changed_at: {$ref: '#/components/schemas/NullableTime'}
 
     Progress:
       type: object
       required: [enrolled, date_joined, left_at, teaches, known, passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill]
       properties:
         enrolled: {type: boolean, description: As a student.}
-        date_joined: {$ref: '#/components/schemas/MaybeTime'}
-        left_at: {$ref: '#/components/schemas/MaybeTime'}
+        date_joined: {$ref: '#/components/schemas/NullableTime'}
+        left_at: {$ref: '#/components/schemas/NullableTime'}
         teaches: {type: boolean, description: "Staff of the course on Stepik, which does not track their progress."}
         known: {type: boolean, description: The student's progress in this lesson has been synced.}
         passed: {type: boolean}
@@ -6090,12 +6090,12 @@ components:
               step_id: {$ref: '#/components/schemas/StepikId'}
               position: {type: integer, nullable: true}
               link: {type: string, format: uri}
-        passed_after: {$ref: '#/components/schemas/MaybeTime'}
-        passed_before: {$ref: '#/components/schemas/MaybeTime'}
-        seen_at: {$ref: '#/components/schemas/MaybeTime'}
+        passed_after: {$ref: '#/components/schemas/NullableTime'}
+        passed_before: {$ref: '#/components/schemas/NullableTime'}
+        seen_at: {$ref: '#/components/schemas/NullableTime'}
         backfill: {type: boolean}
 
-    Stage:
+    AccessStatus:
       type: string
       enum:
         - open
@@ -6125,12 +6125,12 @@ components:
         - needs_author
         - being_decided
 
-    Why:
+    AccessExplanation:
       type: object
       required: [open, stage, user, course, lesson, trail, student, ops]
       properties:
         open: {type: boolean}
-        stage: {$ref: '#/components/schemas/Stage'}
+        stage: {$ref: '#/components/schemas/AccessStatus'}
         user:
           type: object
           required: [user_id, email, stepik_user_id]
@@ -6165,8 +6165,8 @@ components:
                 last_viewed: {type: string, format: date-time, nullable: true, description: When the student was last active on Stepik.}
                 last_read_at: {type: string, format: date-time, nullable: true, description: When the student was last synced.}
             media: {type: array, items: {$ref: '#/components/schemas/MediaPart'}}
-            opens_on: {$ref: '#/components/schemas/MaybeTime'}
-            access_until: {$ref: '#/components/schemas/MaybeTime'}
+            opens_on: {$ref: '#/components/schemas/NullableTime'}
+            access_until: {$ref: '#/components/schemas/NullableTime'}
             entitlement:
               type: object
               nullable: true
@@ -6176,8 +6176,8 @@ components:
                 slice: {type: string, description: The daemon that owns the entitlement., example: guest-list}
                 source: {type: string, description: Its reference in that daemon., example: '17'}
                 cause: {type: string, description: "The text shown to the student, in English.", example: guest list}
-                since: {$ref: '#/components/schemas/MaybeTime'}
-                until: {$ref: '#/components/schemas/MaybeTime'}
+                since: {$ref: '#/components/schemas/NullableTime'}
+                until: {$ref: '#/components/schemas/NullableTime'}
             decision:
               type: object
               nullable: true
@@ -6189,7 +6189,7 @@ components:
                 by: {type: string, nullable: true, description: Who manually unlocked or locked it.}
                 because: {type: string, nullable: true, description: The reason. Visible to staff only.}
                 for_student: {type: string, nullable: true, description: The message shown to the student.}
-                decided_at: {$ref: '#/components/schemas/MaybeTime'}
+                decided_at: {$ref: '#/components/schemas/NullableTime'}
             grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
         student:
           type: object

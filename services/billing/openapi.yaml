@@ -229,10 +229,10 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/waiting:
+  /v1/me/waitlist:
     get:
       tags: [sales]
-      operationId: listWishes
+      operationId: listOwnWaitlistEntries
       x-scope: me
       summary: List your waitlist entries
       responses:
@@ -244,7 +244,7 @@ paths:
                 type: object
                 required: [wishes]
                 properties:
-                  wishes: {type: array, items: {$ref: '#/components/schemas/Wish'}}
+                  wishes: {type: array, items: {$ref: '#/components/schemas/WaitlistEntry'}}
               example: {wishes: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -252,12 +252,12 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/waiting/{product_id}:
+  /v1/me/waitlist/{product_id}:
     parameters:
       - {name: product_id, in: path, required: true, schema: {type: string, format: uuid}}
     put:
       tags: [sales]
-      operationId: joinWaitingList
+      operationId: joinWaitlist
       x-scope: me
       summary: Join the waitlist of a sold-out product
       description: >-
@@ -279,7 +279,7 @@ paths:
           description: The waitlist entry.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Wish'}
+              schema: {$ref: '#/components/schemas/WaitlistEntry'}
               example:
                 product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02
                 title: 'Premiere: Stalls'
@@ -309,7 +309,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     delete:
       tags: [sales]
-      operationId: leaveWaitingList
+      operationId: leaveWaitlist
       x-scope: me
       summary: Leave a waitlist or decline its offer
       responses:
@@ -319,10 +319,10 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/products/{product_id}/waiting:
+  /v1/products/{product_id}/waitlist:
     get:
       tags: [sales]
-      operationId: getWaitingList
+      operationId: getWaitlist
       x-scope: sales
       summary: Get the waitlist of a product
       parameters:
@@ -363,10 +363,10 @@ paths:
         '404': {$ref: '#/components/responses/NothingSold'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/codes:
+  /v1/promo-codes:
     get:
       tags: [sales]
-      operationId: listCodes
+      operationId: listPromoCodes
       x-scope: sales
       summary: List promo codes
       parameters:
@@ -389,12 +389,12 @@ paths:
         '404': {$ref: '#/components/responses/NothingSold'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/codes/{code_id}:
+  /v1/promo-codes/{code_id}:
     parameters:
       - {name: code_id, in: path, required: true, schema: {type: string, format: uuid}, description: Generate a new UUID to create one.}
     put:
       tags: [sales]
-      operationId: putCode
+      operationId: putPromoCode
       x-scope: sales
       summary: Create or update a promo code
       description: Replaces the whole promo code.
@@ -480,7 +480,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [sales]
-      operationId: giveProduct
+      operationId: grantProduct
       x-scope: sales
       summary: Grant a product for free
       description: |
@@ -508,7 +508,7 @@ paths:
           description: A free order. Access has been granted.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/WholeOrder'}
+              schema: {$ref: '#/components/schemas/OrderDetails'}
               example:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 number: 1042
@@ -547,7 +547,7 @@ paths:
           description: Success.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/WholeOrder'}
+              schema: {$ref: '#/components/schemas/OrderDetails'}
               example:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 number: 1042
@@ -609,7 +609,7 @@ paths:
           description: The updated order.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/WholeOrder'}
+              schema: {$ref: '#/components/schemas/OrderDetails'}
               example:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 number: 1042
@@ -683,7 +683,7 @@ components:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
           example: {error: not_found, message: Order not found., field: order_id}
   schemas:
-    Wish:
+    WaitlistEntry:
       type: object
       description: A waitlist entry has either a position or an offer.
       required: [product_id, title, quantity, joined_at, lapses, place_in_line, places_left, order_id, offered_until]
@@ -705,7 +705,7 @@ components:
         currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON, XTR], description: XTR is Telegram Stars.}
         amount: {type: string, description: "A plain decimal: 1500 or 1500.50."}
     Term: {type: string, enum: [forever, days, until, month, year], description: Buyers renew monthly and yearly access manually.}
-    Opening:
+    UnlockMode:
       type: string
       enum: [at_once, by_passing, mixed, no_videos]
       description: How videos unlock. `mixed` means `by_passing` in courses restricted to buyers and `at_once` in the others.
@@ -726,7 +726,7 @@ components:
             properties:
               course_id: {type: integer, format: int64}
               title: {type: string}
-              for_buyers_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+              for_buyers_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
               free_lessons: {type: array, items: {type: integer, format: int64}, description: Lessons that require no purchase.}
     Product:
       type: object
@@ -738,8 +738,8 @@ components:
         about: {type: string, description: CommonMark without HTML or images.}
         term: {$ref: '#/components/schemas/Term'}
         days: {type: integer, nullable: true}
-        opens: {$ref: '#/components/schemas/Opening'}
-        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        opens: {$ref: '#/components/schemas/UnlockMode'}
+        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         state: {$ref: '#/components/schemas/ProductState'}
         places: {type: integer, nullable: true}
         shares_places_with: {type: string, format: uuid, nullable: true}
@@ -767,7 +767,7 @@ components:
         product_id: {type: string, format: uuid, nullable: true}
         most_uses: {type: integer, nullable: true}
         most_per_person: {type: integer}
-        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         taken: {type: integer, description: Uses by open or paid orders.}
         is_on: {type: boolean}
     Order:
@@ -776,7 +776,7 @@ components:
       properties:
         order_id: {type: string, format: uuid}
         number: {type: integer, format: int64, description: The order number. Starts at 1 for each seller.}
-        opens: {$ref: '#/components/schemas/Opening'}
+        opens: {$ref: '#/components/schemas/UnlockMode'}
         seller_id: {type: string, format: uuid}
         product_id: {type: string, format: uuid}
         user_id: {type: string, format: uuid}
@@ -791,9 +791,9 @@ components:
         is_test: {type: boolean, description: 'Paid by staff in test mode, with no real money.'}
         is_given: {type: boolean, description: Granted manually for free.}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
-        paid_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
-        ends_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
-    WholeOrder:
+        paid_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+        ends_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+    OrderDetails:
       allOf:
         - $ref: '#/components/schemas/Order'
         - type: object
@@ -810,7 +810,7 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         state: {type: string, enum: [wanted, asked, open, succeeded, cancelled, failed]}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
-        succeeded_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        succeeded_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
     Refund:
       type: object
       required: [refund_id, payment_id, amount, state, reason, decided_at, returned_at]
@@ -821,7 +821,7 @@ components:
         state: {type: string, enum: [decided, sent, returned, stuck], description: A stuck refund must be sent manually.}
         reason: {type: string}
         decided_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
-        returned_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        returned_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
     LedgerEntry:
       type: object
       required: [entry_id, booking, account, provider, amount, order_id, at]

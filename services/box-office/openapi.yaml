@@ -34,7 +34,7 @@ paths:
   /v1/me/ticket-calendar:
     post:
       tags: [wallet]
-      operationId: renewTicketCalendar
+      operationId: createTicketCalendar
       x-scope: me
       summary: Create a private calendar feed URL for your events
       description: The previous URL stops working.
@@ -55,7 +55,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     delete:
       tags: [wallet]
-      operationId: endTicketCalendar
+      operationId: deleteTicketCalendar
       x-scope: me
       summary: Disable your calendar feed
       parameters:
@@ -71,7 +71,7 @@ paths:
   /v1/me/tickets/{id}/offer:
     post:
       tags: [ticket-deeds]
-      operationId: offerTicket
+      operationId: createTicketTransfer
       x-scope: me
       summary: Create a ticket transfer link
       description: >-
@@ -84,7 +84,7 @@ paths:
           description: The link. It is returned only once.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/TicketOffer'}
+              schema: {$ref: '#/components/schemas/TicketTransfer'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -98,7 +98,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     delete:
       tags: [ticket-deeds]
-      operationId: withdrawTicketOffer
+      operationId: cancelTicketTransfer
       x-scope: me
       summary: Cancel a ticket transfer
       parameters:
@@ -152,7 +152,7 @@ paths:
   /v1/me/tickets/{id}/name:
     put:
       tags: [ticket-deeds]
-      operationId: nameTicket
+      operationId: setAttendeeName
       x-scope: me
       summary: Set the attendee name on a ticket
       parameters:
@@ -250,7 +250,7 @@ paths:
   /v1/shows/{id}/requests:
     get:
       tags: [ticket-deeds]
-      operationId: listTicketRequests
+      operationId: listTicketRefundRequests
       x-scope: sales
       summary: List pending ticket refund requests
       parameters:
@@ -260,7 +260,7 @@ paths:
           description: Oldest first; at most one for each ticket.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/TicketRequests'}
+              schema: {$ref: '#/components/schemas/TicketRefundRequests'}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -271,7 +271,7 @@ paths:
   /v1/shows/{id}/requests/{ticket_id}:
     post:
       tags: [ticket-deeds]
-      operationId: answerTicketRequest
+      operationId: resolveTicketRefundRequest
       x-scope: sales
       summary: Approve a full refund or decline the request
       parameters:
@@ -305,7 +305,7 @@ paths:
   /v1/ticket-keys:
     post:
       tags: [ticket-deeds]
-      operationId: addTicketKey
+      operationId: rotateTicketKey
       x-scope: sales
       summary: Rotate the ticket signing key
       description: >-
@@ -339,10 +339,10 @@ paths:
               schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{show_id}/doors:
+  /v1/shows/{show_id}/entrances:
     get:
       tags: [doors]
-      operationId: listDoors
+      operationId: listEntrances
       x-scope: sales
       summary: List the entrances of an event, with its check-in report
       parameters:
@@ -356,8 +356,8 @@ paths:
                 type: object
                 required: [doors, report]
                 properties:
-                  doors: {type: array, items: {$ref: '#/components/schemas/Door'}}
-                  report: {$ref: '#/components/schemas/EntryReport'}
+                  doors: {type: array, items: {$ref: '#/components/schemas/Entrance'}}
+                  report: {$ref: '#/components/schemas/CheckInReport'}
               example: {doors: [], report: {tickets: 200, came_in: 0, by_door: [], by_time: [], doubles: [], invalid: []}}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -368,7 +368,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [doors]
-      operationId: addDoor
+      operationId: createEntrance
       x-scope: sales
       summary: Create a scanner link
       description: The scanner shows names if the caller may view attendee names.
@@ -391,7 +391,7 @@ paths:
           description: The new entrance.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Door'}
+              schema: {$ref: '#/components/schemas/Entrance'}
               example:
                 door_id: 01900000-0000-7000-8000-000000000036
                 show_id: 01900000-0000-7000-8000-000000000035
@@ -400,7 +400,7 @@ paths:
                 opens_at: '2027-01-14T16:00:00Z'
                 closes_at: '2027-01-16T00:00:00Z'
                 state: early
-                url: https://school.example/door/00112233445566778899aabbccddeeff
+                url: https://school.example/entrance/00112233445566778899aabbccddeeff
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -413,10 +413,10 @@ paths:
               example: {error: limit_reached, message: An event may have 50 doors. Several phones can share one link., field: title}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{show_id}/numbers:
+  /v1/shows/{show_id}/analytics:
     get:
       tags: [attendance]
-      operationId: getShowNumbers
+      operationId: getShowAnalytics
       x-scope: sales
       summary: Get event analytics (seats, revenue, sales by source and the funnel)
       parameters:
@@ -449,9 +449,9 @@ paths:
                         held: {type: integer}
                         free: {type: integer, nullable: true}
                         waiting: {type: integer}
-                  totals: {type: array, items: {$ref: '#/components/schemas/ShowTakings'}}
-                  days: {type: array, description: Newest first., items: {$ref: '#/components/schemas/ShowTakings'}}
-                  sources: {type: array, description: The 50 with the most seats., items: {$ref: '#/components/schemas/ShowTakings'}}
+                  totals: {type: array, items: {$ref: '#/components/schemas/ShowSales'}}
+                  days: {type: array, description: Newest first., items: {$ref: '#/components/schemas/ShowSales'}}
+                  sources: {type: array, description: The 50 with the most seats., items: {$ref: '#/components/schemas/ShowSales'}}
                   funnel:
                     type: object
                     description: >-
@@ -475,10 +475,10 @@ paths:
         '404': {$ref: '#/components/responses/NoShowOrDoor'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{show_id}/holders:
+  /v1/shows/{show_id}/attendees:
     get:
       tags: [attendance]
-      operationId: listHolders
+      operationId: listAttendees
       x-scope: sales
       summary: List attendees and no-shows
       parameters:
@@ -534,10 +534,10 @@ paths:
         '404': {$ref: '#/components/responses/NoShowOrDoor'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/shows/{show_id}/doors/{door_id}:
+  /v1/shows/{show_id}/entrances/{door_id}:
     delete:
       tags: [doors]
-      operationId: endDoor
+      operationId: revokeEntrance
       x-scope: sales
       summary: Revoke a scanner link
       description: Its scans stay in the report. Scans that a device has not sent yet are refused.
@@ -744,10 +744,10 @@ paths:
         '409': {$ref: '#/components/responses/ShowConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/seasons:
+  /v1/season-passes:
     get:
       tags: [shows]
-      operationId: listSeasons
+      operationId: listSeasonPasses
       x-scope: sales
       summary: List the season passes of your courses
       description: A season pass admits to all events with tickets for a month or a year.
@@ -760,7 +760,7 @@ paths:
                 type: object
                 required: [seasons]
                 properties:
-                  seasons: {type: array, items: {$ref: '#/components/schemas/Season'}}
+                  seasons: {type: array, items: {$ref: '#/components/schemas/SeasonPass'}}
               example: {seasons: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -768,10 +768,10 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/seasons/{season_id}:
+  /v1/season-passes/{season_id}:
     put:
       tags: [shows]
-      operationId: saveSeason
+      operationId: saveSeasonPass
       x-scope: sales
       summary: Create or update a season pass
       description: The caller chooses the ID. `course_id`, `term` and `covers` never change. Season passes cannot be sold for Stars.
@@ -800,7 +800,7 @@ paths:
           description: The season pass.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Season'}
+              schema: {$ref: '#/components/schemas/SeasonPass'}
               example:
                 season_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d8501
                 course_id: 247644
@@ -819,10 +819,10 @@ paths:
         '409': {$ref: '#/components/responses/ShowConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/seasons:
+  /v1/me/season-passes:
     get:
       tags: [shows]
-      operationId: listOwnSeasons
+      operationId: listOwnSeasonPasses
       x-scope: me
       summary: List the season passes you hold or can buy
       description: A `season_id` is the product to order. A holder finds a free ticket type in `/v1/me/shows` where a seat is needed.
@@ -835,7 +835,7 @@ paths:
                 type: object
                 required: [seasons]
                 properties:
-                  seasons: {type: array, items: {$ref: '#/components/schemas/OfferedSeason'}}
+                  seasons: {type: array, items: {$ref: '#/components/schemas/OfferedSeasonPass'}}
               example: {seasons: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -912,7 +912,7 @@ components:
           description: >-
             What the QR code of a valid ticket says. It opens the ticket's page; `/ticket.pdf` and `/event.ics` lie below it.
         join_url: {type: string, nullable: true, description: 'Of an online or live event, for a valid ticket; also while the recording lasts.'}
-    Season:
+    SeasonPass:
       type: object
       required: [season_id, course_id, title, term, covers, currency, amount, is_on, holders, missing]
       properties:
@@ -926,7 +926,7 @@ components:
         is_on: {type: boolean}
         holders: {type: integer}
         missing: {type: string, description: 'Why nobody can pay: `seller`, `terms` or `way_to_pay`. Empty: nothing.'}
-    OfferedSeason:
+    OfferedSeasonPass:
       type: object
       required: [season_id, title, about, term, currency, amount, is_on_sale]
       properties:
@@ -938,7 +938,7 @@ components:
         amount: {type: string}
         is_on_sale: {type: boolean}
         held_until: {type: string, format: date-time, nullable: true}
-    ShowFacts:
+    ShowDetails:
       type: object
       required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, is_live, recording_days, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]
       properties:
@@ -964,12 +964,12 @@ components:
         changed_at: {type: string, format: date-time}
         path: {type: string}
         poster_path: {type: string, nullable: true}
-    ShowSums:
+    ShowTotals:
       type: array
       items: {type: object, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
     Show:
       allOf:
-        - $ref: '#/components/schemas/ShowFacts'
+        - $ref: '#/components/schemas/ShowDetails'
         - type: object
           required: [kinds, sold, held, waiting, income, missing]
           properties:
@@ -991,11 +991,11 @@ components:
             sold: {type: integer}
             held: {type: integer, description: Seats of unpaid orders.}
             waiting: {type: integer, description: People on the waitlist.}
-            income: {$ref: '#/components/schemas/ShowSums'}
+            income: {$ref: '#/components/schemas/ShowTotals'}
             missing: {type: array, items: {type: string, enum: [announcement, seller, terms, way_to_pay, link, stream, door, poster]}}
     OfferedShow:
       allOf:
-        - $ref: '#/components/schemas/ShowFacts'
+        - $ref: '#/components/schemas/ShowDetails'
         - type: object
           required: [kinds, tickets]
           properties:
@@ -1023,7 +1023,7 @@ components:
         is_cancelled: {type: boolean}
         people_to_tell: {type: integer}
         tickets: {type: integer, description: Tickets that are still valid.}
-        money: {$ref: '#/components/schemas/ShowSums'}
+        money: {$ref: '#/components/schemas/ShowTotals'}
         is_refund_ordered: {type: boolean}
         orders:
           type: object
@@ -1048,13 +1048,13 @@ components:
       example:
         {ticket_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e5f, show_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e60, number: 17,
          name: '', state: valid, is_offered: false, request: ''}
-    TicketOffer:
+    TicketTransfer:
       type: object
       required: [secret, url]
       properties:
         secret: {type: string}
         url: {type: string}
-      example: {secret: 6f1c0a9be2d34c7781f05a3d9c2b4e10, url: 'https://school.example.org/take-ticket/6f1c0a9be2d34c7781f05a3d9c2b4e10'}
+      example: {secret: 6f1c0a9be2d34c7781f05a3d9c2b4e10, url: 'https://school.example.org/accept-ticket/6f1c0a9be2d34c7781f05a3d9c2b4e10'}
     TicketReturnTerms:
       type: object
       required: [is_possible]
@@ -1066,7 +1066,7 @@ components:
         currency: {type: string}
         amount: {type: string, description: The refund amount.}
       example: {is_possible: true, needs_answer: false, percent: 50, currency: RUB, amount: '250.00'}
-    TicketRequests:
+    TicketRefundRequests:
       type: object
       required: [requests]
       properties:
@@ -1104,7 +1104,7 @@ components:
             properties:
               currency: {type: string}
               amount: {type: string}
-    ShowTakings:
+    ShowSales:
       type: object
       description: Paid orders of one currency. A refund counts where its order does. Bundles count as seats, not as money.
       required: [currency, places, paid, refunded]
@@ -1115,7 +1115,7 @@ components:
         places: {type: integer}
         paid: {type: string, description: A decimal amount.}
         refunded: {type: string}
-    Door:
+    Entrance:
       type: object
       required: [door_id, show_id, title, shows_names, opens_at, closes_at, state, url]
       properties:
@@ -1127,7 +1127,7 @@ components:
         closes_at: {type: string, format: date-time, description: 6 hours after its end.}
         state: {type: string, enum: [early, open, over, ended], description: A closed entrance accepts late scans for a week.}
         url: {type: string, nullable: true, description: 'Null once the entrance has closed, and for a caller who could not create this entrance.'}
-    WrongEntry:
+    InvalidCheckIn:
       type: object
       required: [ticket_id, number, name, kind, why, scanned_at, door, first_at, first_door]
       properties:
@@ -1140,7 +1140,7 @@ components:
         door: {type: string}
         first_at: {type: string, format: date-time, nullable: true, description: 'For a duplicate, the first check-in.'}
         first_door: {type: string, nullable: true}
-    EntryReport:
+    CheckInReport:
       type: object
       required: [tickets, came_in, by_door, by_time, doubles, invalid]
       properties:
@@ -1165,5 +1165,5 @@ components:
             properties:
               since: {type: string, format: date-time}
               came_in: {type: integer}
-        doubles: {type: array, items: {$ref: '#/components/schemas/WrongEntry'}, description: Duplicate check-ins.}
-        invalid: {type: array, items: {$ref: '#/components/schemas/WrongEntry'}, description: Returned tickets and old codes that were admitted.}
+        doubles: {type: array, items: {$ref: '#/components/schemas/InvalidCheckIn'}, description: Duplicate check-ins.}
+        invalid: {type: array, items: {$ref: '#/components/schemas/InvalidCheckIn'}, description: Returned tickets and old codes that were admitted.}

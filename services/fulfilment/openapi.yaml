@@ -194,7 +194,7 @@ paths:
                             title: {type: string}
                   workers:
                     type: array
-                    items: {$ref: '#/components/schemas/WorkerScore'}
+                    items: {$ref: '#/components/schemas/WorkerStatistics'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -237,11 +237,11 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/tasks/{task_id}/send-back:
+  /v1/tasks/{task_id}/retry:
     parameters: [{$ref: '#/components/parameters/TaskId'}]
     post:
       tags: [tasks]
-      operationId: sendTaskBack
+      operationId: retryTask
       x-scope: tasks
       summary: Retry a failed task
       parameters:
@@ -322,7 +322,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/PackageWish'}
+            schema: {$ref: '#/components/schemas/PackageInput'}
             example:
               course_id: 247644
               title: Homework reviews
@@ -380,10 +380,10 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/units:
+  /v1/me/submissions:
     get:
       tags: [tasks]
-      operationId: listOwnUnits
+      operationId: listOwnSubmissions
       x-scope: me
       summary: List your submissions, newest first
       parameters:
@@ -409,7 +409,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [tasks]
-      operationId: useUnit
+      operationId: createSubmission
       x-scope: me
       summary: Create a submission
       description: Uses one unit. Supply your own `task_id` to make retries idempotent. Files can be uploaded only on the website.
@@ -470,7 +470,7 @@ paths:
   /api/tasks/pending:
     get:
       tags: [tasks]
-      operationId: getPendingTasksOfOlderSystem
+      operationId: leaseLegacyTasks
       x-scope: tasks
       summary: Lease pending tasks (legacy API)
       description: |
@@ -492,7 +492,7 @@ paths:
                   success: {type: boolean}
                   tasks_sent:
                     type: array
-                    items: {$ref: '#/components/schemas/OlderTask'}
+                    items: {$ref: '#/components/schemas/LegacyTask'}
         '400': {$ref: '#/components/responses/OlderRefusal'}
         '401': {$ref: '#/components/responses/OlderRefusal'}
         '403': {$ref: '#/components/responses/OlderRefusal'}
@@ -503,7 +503,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     put:
       tags: [tasks]
-      operationId: putStatusOfOlderSystem
+      operationId: putLegacyTaskStatus
       x-scope: tasks
       summary: Update the status of a task (legacy API)
       description: '`created`, `sent` and `processing` renew the lease. After `failed` the task is retried according to its package settings.'
@@ -541,7 +541,7 @@ paths:
   /api/stats/admin:
     get:
       tags: [tasks]
-      operationId: getStatisticsOfOlderSystem
+      operationId: getLegacyStatistics
       x-scope: tasks
       summary: Get user, order and task statistics (legacy API)
       description: Posts are tasks. Team members need the `sales` permission to see orders.
@@ -668,7 +668,7 @@ components:
         cancelled: {type: integer}
         late: {type: integer, description: Tasks that are overdue or were completed late.}
         p95_ms: {type: integer, format: int64, nullable: true, description: From the order to the result.}
-    WorkerScore:
+    WorkerStatistics:
       type: object
       required: [worker_id, name, has, leased, done, failed, p95_ms, last_seen_at, silent_since]
       properties:
@@ -681,7 +681,7 @@ components:
         p95_ms: {type: integer, format: int64, nullable: true, description: From lease to result.}
         last_seen_at: {type: string, format: date-time}
         silent_since: {type: string, format: date-time, nullable: true, description: Set when the worker let a lease expire and has been inactive for two lease periods.}
-    PackageWish:
+    PackageInput:
       type: object
       required: [course_id, title]
       properties:
@@ -705,13 +705,13 @@ components:
         due_seconds: {type: integer, minimum: 60, nullable: true, description: 'The turnaround time, counted from submission.'}
     WorkPackage:
       allOf:
-        - {$ref: '#/components/schemas/PackageWish'}
+        - {$ref: '#/components/schemas/PackageInput'}
         - type: object
           required: [package_id, about, category, units_a_day, features, ranges, address_kinds, takes_file, required_fields, optional_fields,
             lease_seconds, most_tries, retry_seconds, due_seconds]
           properties:
             package_id: {type: string, format: uuid}
-    OlderTask:
+    LegacyTask:
       type: object
       additionalProperties: false
       required: [task_id, post_data, user_data, package_data]

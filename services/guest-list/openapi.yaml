@@ -114,7 +114,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [guests]
-      operationId: makeGuestLink
+      operationId: createGuestLink
       x-scope: grants
       summary: Create an invite link
       description: Anyone who opens `url` and accepts gets access to the course videos. No email is sent. Limited to 200 new links per course in 24 hours.
@@ -241,7 +241,7 @@ components:
         email: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Email'}
         has_account: {type: boolean, description: 'Whether the invitation has taken effect: immediately for a user visible to the inviter, otherwise when the guest verifies the email address or accepts. False does not reveal whether an account exists.'}
         url: {type: string, description: 'A single-use link, returned only when creating a pending invitation. Send it yourself: people without an account are not emailed.'}
-        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         invited_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
     GuestLink:
       type: object
@@ -253,8 +253,8 @@ components:
         url: {type: string, nullable: true, description: Null for staff with read-only access to the course.}
         uses: {type: integer}
         used: {type: integer, description: Includes guests who were removed or declined.}
-        expires_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
-        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        expires_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+        until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         state: {type: string, enum: [open, used_up, expired, closed]}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         guests:

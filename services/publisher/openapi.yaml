@@ -95,7 +95,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     patch:
       tags: [posts]
-      operationId: changePost
+      operationId: updatePost
       x-scope: sales
       summary: Update a post
       description: >-
@@ -287,7 +287,7 @@ paths:
   /v1/posts/{id}/placements/{placement}/decisions:
     post:
       tags: [posts]
-      operationId: decideOnPlacement
+      operationId: resolvePlacement
       x-scope: sales
       summary: Retry, confirm or dismiss a delivery
       description: Takes one of the placement's `decisions`; 412 if the placement does not offer it now.
@@ -458,10 +458,10 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/posts/{id}/look:
+  /v1/posts/{id}/preview:
     get:
       tags: [posts]
-      operationId: getPostLook
+      operationId: previewPost
       x-scope: sales
       summary: Preview a post as it will appear in Telegram
       description: Everything an approver must review. Approve with the `revision` and `facts_digest` of this response.
@@ -528,7 +528,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [posts]
-      operationId: askForDraft
+      operationId: generateDraft
       x-scope: sales
       summary: Generate a text or background with AI
       description: Returns immediately; poll the list for the result. 404 if no such model is configured; 409 if the token quota is exhausted or too many drafts are pending.
@@ -562,7 +562,7 @@ paths:
   /v1/posts/{id}/drafts/{draft_id}/take:
     post:
       tags: [posts]
-      operationId: takeDraft
+      operationId: applyDraft
       x-scope: sales
       summary: Apply a finished draft to the post
       description: The post needs a new approval afterwards.
@@ -745,7 +745,7 @@ components:
             The available actions. `retry` sends the post again, or repeats a failed edit; for an `unsure` post it
             means "it is not there". `dismiss` removes the problem from Today; where a held post is published in other channels, it
             skips the `waiting` channel.
-    PostMoney:
+    PostRevenue:
       type: array
       description: By currency, net of refunds.
       items: {type: object, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
@@ -757,7 +757,7 @@ components:
         clicks: {type: integer, description: A visitor counts once a day for each link.}
         orders: {type: integer, description: 'Paid orders of the course''s own seller, without free and fully refunded ones.'}
         registrations: {type: integer, description: Free orders that still hold.}
-        money: {$ref: '#/components/schemas/PostMoney'}
+        money: {$ref: '#/components/schemas/PostRevenue'}
         links:
           type: array
           description: One for each channel that the post has reached, and one for each copied text.
@@ -772,7 +772,7 @@ components:
               clicks: {type: integer}
               orders: {type: integer}
               registrations: {type: integer}
-              money: {$ref: '#/components/schemas/PostMoney'}
+              money: {$ref: '#/components/schemas/PostRevenue'}
         comparison:
           type: object
           nullable: true
@@ -793,7 +793,7 @@ components:
                   orders: {type: integer}
                   registrations: {type: integer}
                   buyers: {type: integer}
-                  money: {$ref: '#/components/schemas/PostMoney'}
+                  money: {$ref: '#/components/schemas/PostRevenue'}
                   low: {type: number, description: 'With `high`, the 95% confidence interval of buyers per click.'}
                   high: {type: number}
         hours:

@@ -100,7 +100,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [gifts]
-      operationId: giveGifts
+      operationId: sendGifts
       x-scope: gifts
       summary: Send gifts; this spends the bot's Stars
       description: >-
@@ -204,10 +204,10 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/gifts/sightings:
+  /v1/gifts/catalog-changes:
     get:
       tags: [gifts]
-      operationId: listGiftSightings
+      operationId: listGiftCatalogChanges
       x-scope: gifts
       summary: List changes to the Telegram gift catalog
       parameters:
@@ -223,7 +223,7 @@ paths:
                 type: object
                 required: [sightings, next_cursor]
                 properties:
-                  sightings: {type: array, items: {$ref: '#/components/schemas/GiftSighting'}}
+                  sightings: {type: array, items: {$ref: '#/components/schemas/GiftCatalogChange'}}
                   next_cursor: {type: string, nullable: true}
               example: {sightings: [], next_cursor: null}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -422,10 +422,10 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/exams/{id}/sittings:
+  /v1/me/exams/{id}/attempts:
     post:
       tags: [sittings]
-      operationId: startSitting
+      operationId: startAttempt
       x-scope: me
       summary: Start an attempt
       parameters:
@@ -436,12 +436,12 @@ paths:
           description: An attempt is already in progress. No new one is used.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+              schema: {$ref: '#/components/schemas/OwnAttemptWithQuestions'}
         '201':
           description: The attempt has started.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+              schema: {$ref: '#/components/schemas/OwnAttemptWithQuestions'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -458,10 +458,10 @@ paths:
                   message: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/sittings/{id}:
+  /v1/me/attempts/{id}:
     get:
       tags: [sittings]
-      operationId: getOwnSitting
+      operationId: getOwnAttempt
       x-scope: me
       summary: Get your attempt, with its questions while it is in progress
       parameters:
@@ -471,14 +471,14 @@ paths:
           description: Found.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+              schema: {$ref: '#/components/schemas/OwnAttemptWithQuestions'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/sittings/{id}/answers/{nth}:
+  /v1/me/attempts/{id}/answers/{nth}:
     put:
       tags: [sittings]
       operationId: saveAnswer
@@ -526,10 +526,10 @@ paths:
                   message: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/sittings/{id}/hand-in:
+  /v1/me/attempts/{id}/submit:
     post:
       tags: [sittings]
-      operationId: handInSitting
+      operationId: submitAttempt
       x-scope: me
       summary: Submit an attempt
       parameters:
@@ -540,7 +540,7 @@ paths:
           description: The result. A second call gets the same.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+              schema: {$ref: '#/components/schemas/OwnAttemptWithQuestions'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -558,10 +558,10 @@ paths:
                   field: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/certificate-designs:
+  /v1/certificate-templates:
     get:
       tags: [certificates]
-      operationId: listCertificateDesigns
+      operationId: listCertificateTemplates
       x-scope: rewards
       summary: List the certificate templates of your courses
       description: >-
@@ -572,7 +572,7 @@ paths:
           description: Oldest first; a course has at most 20.
           content:
             application/json:
-              schema: {type: object, required: [designs], properties: {designs: {type: array, items: {$ref: '#/components/schemas/CertificateDesign'}}}}
+              schema: {type: object, required: [designs], properties: {designs: {type: array, items: {$ref: '#/components/schemas/CertificateTemplate'}}}}
               example: {designs: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -580,16 +580,16 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/certificate-designs/{id}:
+  /v1/certificate-templates/{id}:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     get:
       tags: [certificates]
-      operationId: getCertificateDesign
+      operationId: getCertificateTemplate
       x-scope: rewards
       summary: Get a template and its eligible students
       responses:
-        '200': {$ref: '#/components/responses/CertificateDesign'}
+        '200': {$ref: '#/components/responses/CertificateTemplate'}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -599,7 +599,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     put:
       tags: [certificates]
-      operationId: saveCertificateDesign
+      operationId: saveCertificateTemplate
       x-scope: rewards
       summary: Create, update, enable or disable a template
       description: >-
@@ -630,7 +630,7 @@ paths:
                 dry_run: {type: boolean, default: false, description: Saves nothing.}
             example: {courses: [247644], language: en, signer: Vera Ivanova, is_on: true, dry_run: true}
       responses:
-        '200': {$ref: '#/components/responses/CertificateDesign'}
+        '200': {$ref: '#/components/responses/CertificateTemplate'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -640,7 +640,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     delete:
       tags: [certificates]
-      operationId: deleteCertificateDesign
+      operationId: deleteCertificateTemplate
       x-scope: rewards
       summary: Delete a disabled template that was never issued or purchased
       parameters:
@@ -654,7 +654,7 @@ paths:
         '409': {$ref: '#/components/responses/CertificateConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/certificate-designs/{id}/signature:
+  /v1/certificate-templates/{id}/signature:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     put:
@@ -762,12 +762,12 @@ paths:
         '409': {$ref: '#/components/responses/CertificateConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/certificates/{id}/withdraw:
+  /v1/certificates/{id}/revoke:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     post:
       tags: [certificates]
-      operationId: withdrawCertificate
+      operationId: revokeCertificate
       x-scope: rewards
       summary: Revoke a certificate
       parameters:
@@ -829,7 +829,7 @@ paths:
                 required: [certificates, prospects]
                 properties:
                   certificates: {type: array, items: {$ref: '#/components/schemas/OwnCertificate'}}
-                  prospects: {type: array, items: {$ref: '#/components/schemas/CertificateProspect'}}
+                  prospects: {type: array, items: {$ref: '#/components/schemas/CertificateRequirements'}}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -838,7 +838,7 @@ paths:
   /v1/me/certificates/{code}:
     patch:
       tags: [own-certificates]
-      operationId: changeOwnCertificate
+      operationId: updateOwnCertificate
       x-scope: me
       summary: Update the name or visibility of your certificate
       parameters:
@@ -942,7 +942,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [signatures]
-      operationId: addCertificateKey
+      operationId: rotateCertificateKey
       x-scope: rewards
       summary: Rotate the certificate signing key
       description: For admins.
@@ -1017,7 +1017,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [exams]
-      operationId: makeExam
+      operationId: createExam
       x-scope: rewards
       summary: Create an exam
       description: Omitted settings default to the values in the example response.
@@ -1084,7 +1084,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     patch:
       tags: [exams]
-      operationId: changeExam
+      operationId: updateExam
       x-scope: rewards
       summary: Update an exam's title or settings
       description: Attempts in progress and past results are not affected.
@@ -1154,7 +1154,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/ExamQuestionWish'}
+            schema: {$ref: '#/components/schemas/ExamQuestionInput'}
             example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
       responses:
         '201':
@@ -1181,7 +1181,7 @@ paths:
       - {name: question, in: path, required: true, schema: {type: string, format: uuid}}
     put:
       tags: [exams]
-      operationId: changeExamQuestion
+      operationId: updateExamQuestion
       x-scope: rewards
       summary: Replace a question
       description: Resets its statistics.
@@ -1191,7 +1191,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/ExamQuestionWish'}
+            schema: {$ref: '#/components/schemas/ExamQuestionInput'}
             example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
       responses:
         '200':
@@ -1307,7 +1307,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     post:
       tags: [exams]
-      operationId: askStepikForQuestions
+      operationId: loadStepikQuestions
       x-scope: rewards
       summary: Load the course steps from Stepik
       parameters:
@@ -1321,12 +1321,12 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/exams/{id}/stepik/take:
+  /v1/exams/{id}/stepik/import:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     post:
       tags: [exams]
-      operationId: takeStepikQuestions
+      operationId: importStepikQuestions
       x-scope: rewards
       summary: Import loaded steps as questions
       description: Unsupported and already imported steps are skipped.
@@ -1390,12 +1390,12 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/exams/{id}/takers:
+  /v1/exams/{id}/participants:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     get:
       tags: [exams]
-      operationId: listExamTakers
+      operationId: listExamParticipants
       x-scope: rewards
       summary: List exam results by student
       parameters:
@@ -1411,7 +1411,7 @@ paths:
                 type: object
                 required: [takers, next_cursor]
                 properties:
-                  takers: {type: array, items: {$ref: '#/components/schemas/ExamTaker'}}
+                  takers: {type: array, items: {$ref: '#/components/schemas/ExamParticipant'}}
                   next_cursor: {type: string, nullable: true}
               example: {takers: [], next_cursor: null}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -1421,13 +1421,13 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/exams/{id}/takers/{user}/tries:
+  /v1/exams/{id}/participants/{user}/extra-attempts:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
       - {name: user, in: path, required: true, schema: {type: string, format: uuid}}
     post:
       tags: [exams]
-      operationId: giveExamTry
+      operationId: grantExtraAttempt
       x-scope: rewards
       summary: Grant a student an extra attempt
       description: The student is notified, and need not wait for the end of the pause.
@@ -1456,10 +1456,10 @@ paths:
               example: {error: limit_reached, message: One person can be given at most 20 tries.}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/places:
+  /v1/me/leaderboards:
     get:
       tags: [places]
-      operationId: listOwnPlaces
+      operationId: listOwnLeaderboards
       x-scope: me
       summary: Get your points and rank on each course leaderboard
       responses:
@@ -1471,17 +1471,17 @@ paths:
                 type: object
                 required: [places]
                 properties:
-                  places: {type: array, items: {$ref: '#/components/schemas/OwnPlace'}}
+                  places: {type: array, items: {$ref: '#/components/schemas/OwnLeaderboard'}}
               example: {places: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/places/{course_id}:
+  /v1/me/leaderboards/{course_id}:
     put:
       tags: [places]
-      operationId: hideFromPlaces
+      operationId: updateOwnLeaderboardVisibility
       x-scope: me
       summary: Leave or rejoin a course leaderboard
       description: A hidden student appears in no response and does not affect other ranks.
@@ -1504,7 +1504,7 @@ paths:
           description: The updated state.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/OwnPlace'}
+              schema: {$ref: '#/components/schemas/OwnLeaderboard'}
               example: {course_id: 247644, title: Python, points: 70, month_points: 10, is_hidden: true, place: null, around: [], medals: [First steps]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1513,10 +1513,10 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/places:
+  /v1/leaderboards:
     get:
       tags: [places]
-      operationId: listPlaceSwitches
+      operationId: listLeaderboardSettings
       x-scope: rewards
       summary: List the leaderboard settings of your courses
       responses:
@@ -1528,17 +1528,17 @@ paths:
                 type: object
                 required: [courses]
                 properties:
-                  courses: {type: array, items: {$ref: '#/components/schemas/PlaceSwitch'}}
+                  courses: {type: array, items: {$ref: '#/components/schemas/LeaderboardSettings'}}
               example: {courses: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/places/{course_id}:
+  /v1/leaderboards/{course_id}:
     put:
       tags: [places]
-      operationId: switchPlaces
+      operationId: updateLeaderboardSettings
       x-scope: rewards
       summary: Enable or disable a course leaderboard
       description: The leaderboard is complete a few seconds after it is enabled.
@@ -1561,7 +1561,7 @@ paths:
           description: The updated state.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/PlaceSwitch'}
+              schema: {$ref: '#/components/schemas/LeaderboardSettings'}
               example: {course_id: 247644, title: Python, is_on: true, ranked: 0}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1583,7 +1583,7 @@ components:
         stars: {type: integer}
         remaining: {type: integer, nullable: true, description: 'Null: unlimited.'}
         total: {type: integer, nullable: true}
-    GiftSighting:
+    GiftCatalogChange:
       type: object
       required: [sighting_id, seen_at, is_listed, is_new, gift_id, emoji, stars]
       properties:
@@ -1710,7 +1710,7 @@ components:
           type: string
           description: Why no attempt can begin now.
           enum: [none, sitting_open, passed, no_questions, not_offered, courses_unfinished, no_try_left, pause]
-        sittings: {type: array, description: Newest first., items: {$ref: '#/components/schemas/OwnSitting'}}
+        sittings: {type: array, description: Newest first., items: {$ref: '#/components/schemas/OwnAttempt'}}
         lessons_to_review:
           type: array
           description: In the order of the course. Empty unless the newest attempt failed.
@@ -1720,7 +1720,7 @@ components:
             properties:
               lesson_id: {type: integer, format: int64}
               title: {type: string}
-    OwnSitting:
+    OwnAttempt:
       type: object
       required: [sitting_id, exam_id, is_trial, started_at, ends_at, handed_in_at, is_open, ms_left, given_back_seconds,
         question_count, pass_percent, right_count, is_passed]
@@ -1738,9 +1738,9 @@ components:
         pass_percent: {type: integer}
         right_count: {type: integer, nullable: true}
         is_passed: {type: boolean, nullable: true}
-    OwnSittingWithQuestions:
+    OwnAttemptWithQuestions:
       allOf:
-        - {$ref: '#/components/schemas/OwnSitting'}
+        - {$ref: '#/components/schemas/OwnAttempt'}
         - type: object
           required: [questions]
           properties:
@@ -1758,7 +1758,7 @@ components:
         version: {type: integer, format: int64, description: '0: no answer yet.'}
         is_case_sensitive: {type: boolean}
         clarification: {type: string, description: 'What to ask the student if a number has no reading, or two. Otherwise empty.'}
-    CertificateDesign:
+    CertificateTemplate:
       type: object
       required: [design_id, courses, exam_id, language, title, text, signer, signer_role, has_signature, is_sold, is_on, since, tells_earlier]
       properties:
@@ -1836,7 +1836,7 @@ components:
             pdf_url: {type: string, format: uri}
             linkedin_url: {type: string, format: uri}
             jws: {type: string, description: The signed credential of Open Badges 3.0.}
-    CertificateProspect:
+    CertificateRequirements:
       type: object
       required: [design_id, title, code, exam_id, missing, courses]
       properties:
@@ -1895,7 +1895,7 @@ components:
       format: int64
       nullable: true
       description: The lesson of the exam's course that a question is about. Students who fail are told which lessons to review.
-    ExamQuestionWish:
+    ExamQuestionInput:
       type: object
       required: [kind, text, options]
       additionalProperties: false
@@ -1943,7 +1943,7 @@ components:
         right: {type: integer}
         verdict: {type: string, enum: [wrong_answer_wins, best_takers_fail, nearly_nobody_right, everybody_right, fine, too_few]}
         chosen: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
-    ExamTaker:
+    ExamParticipant:
       type: object
       required: [user_id, name, email, sittings, best_percent, is_passed, is_sitting, tries_left, last_started_at]
       properties:
@@ -1956,7 +1956,7 @@ components:
         is_sitting: {type: boolean}
         tries_left: {type: integer}
         last_started_at: {type: string, format: date-time}
-    OwnPlace:
+    OwnLeaderboard:
       type: object
       required: [course_id, title, points, month_points, is_hidden, place, around, medals]
       properties:
@@ -1977,7 +1977,7 @@ components:
               points: {type: integer, description: Of this month.}
               is_me: {type: boolean}
         medals: {type: array, items: {type: string}, description: The titles of the finished modules.}
-    PlaceSwitch:
+    LeaderboardSettings:
       type: object
       required: [course_id, title, is_on, ranked]
       properties:
@@ -1986,11 +1986,11 @@ components:
         is_on: {type: boolean}
         ranked: {type: integer, description: Students ranked this month.}
   responses:
-    CertificateDesign:
+    CertificateTemplate:
       description: The template, with its forecast.
       content:
         application/json:
-          schema: {$ref: '#/components/schemas/CertificateDesign'}
+          schema: {$ref: '#/components/schemas/CertificateTemplate'}
           example:
             design_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
             courses: [247644]

@@ -127,7 +127,7 @@ paths:
   /v1/streams/{show_id}/new-key:
     post:
       tags: [studio]
-      operationId: renewStreamKey
+      operationId: resetStreamKey
       x-scope: sales
       summary: Disconnect the encoder and reset the stream key
       description: A live stream is `away` until an encoder connects with the new key.
@@ -291,7 +291,7 @@ paths:
       - {name: id, in: path, required: true, description: The show's ID., schema: {type: string, format: uuid}}
     post:
       tags: [stream-chat]
-      operationId: sayInChat
+      operationId: sendChatMessage
       x-scope: me
       summary: Send a chat message
       description: >-
@@ -603,7 +603,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     patch:
       tags: [stream-sales]
-      operationId: changeStreamSales
+      operationId: updateStreamSales
       x-scope: sales
       summary: Set or remove the offer, or enable or disable tips
       parameters:
@@ -666,10 +666,10 @@ paths:
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/me/streams/{show_id}/thanks:
+  /v1/me/streams/{show_id}/tips:
     post:
       tags: [stream-sales]
-      operationId: writeStreamThanks
+      operationId: setTipMessage
       x-scope: me
       summary: Set the message for a tip
       description: >-
@@ -708,10 +708,10 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/streams/{show_id}/numbers:
+  /v1/streams/{show_id}/analytics:
     get:
       tags: [stream-numbers]
-      operationId: getStreamNumbers
+      operationId: getStreamAnalytics
       x-scope: sales
       summary: Get stream analytics
       parameters:
@@ -739,7 +739,7 @@ paths:
                       bought: {type: integer, description: Viewers who have bought an offered product through its card.}
                       viewers_now: {type: integer}
                   peak: {type: integer, description: Peak viewers per minute.}
-                  takings: {$ref: '#/components/schemas/StreamTakings'}
+                  takings: {$ref: '#/components/schemas/StreamRevenue'}
                   minutes:
                     type: array
                     items:
@@ -750,7 +750,7 @@ paths:
                         clock: {type: string, description: In the show's time zone.}
                         viewers: {type: integer}
                         offer: {type: string, description: "The title of the offered product, or empty."}
-                        takings: {$ref: '#/components/schemas/StreamTakings'}
+                        takings: {$ref: '#/components/schemas/StreamRevenue'}
                   offers:
                     type: array
                     items:
@@ -763,7 +763,7 @@ paths:
                         hidden_at: {type: string, format: date-time, nullable: true}
                         clock: {type: string}
                         viewers: {type: integer}
-                        takings: {$ref: '#/components/schemas/StreamTakings'}
+                        takings: {$ref: '#/components/schemas/StreamRevenue'}
                   stars: {type: array, items: {type: integer}, description: Rating counts for one to five stars.}
                   comments: {type: array, items: {$ref: '#/components/schemas/StreamRating'}, description: The last 20 ratings with feedback.}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
@@ -776,7 +776,7 @@ paths:
   /v1/streams/{show_id}/people:
     get:
       tags: [stream-numbers]
-      operationId: listStreamPeople
+      operationId: listStreamViewers
       x-scope: sales
       summary: List viewers and their watch time
       parameters:
@@ -1057,15 +1057,15 @@ components:
       properties:
         stars: {type: integer}
         words: {type: string}
-    StreamTakings:
+    StreamRevenue:
       type: object
       description: Paid orders less refunds, with a sum for each currency.
       required: [orders, sales, thanks]
       properties:
         orders: {type: integer, description: Excludes tips.}
-        sales: {$ref: '#/components/schemas/StreamSums'}
-        thanks: {$ref: '#/components/schemas/StreamSums'}
-    StreamSums:
+        sales: {$ref: '#/components/schemas/StreamTotals'}
+        thanks: {$ref: '#/components/schemas/StreamTotals'}
+    StreamTotals:
       type: array
       items:
         type: object

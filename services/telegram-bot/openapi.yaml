@@ -173,7 +173,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/BroadcastWish'}
+            schema: {$ref: '#/components/schemas/BroadcastInput'}
             example: {course_id: 247644, audience: everybody, subject: Live tomorrow, text: 'Hello, {{name}}! We meet at ten.'}
       responses:
         '202':
@@ -212,7 +212,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/BroadcastWish'}
+            schema: {$ref: '#/components/schemas/BroadcastInput'}
             example: {course_id: 247644, audience: everybody, subject: Live tomorrow, text: 'Hello, {{name}}! We meet at ten.'}
       responses:
         '200':
@@ -329,12 +329,12 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-  /v1/automatic-letters/{course_id}:
+  /v1/automated-messages/{course_id}:
     parameters:
       - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/CourseId'
     get:
       tags: [letters]
-      operationId: listAutomaticLetters
+      operationId: listAutomatedMessages
       x-scope: read
       summary: List the automated messages of a course
       responses:
@@ -346,7 +346,7 @@ paths:
                 type: object
                 required: [letters]
                 properties:
-                  letters: {type: array, items: {$ref: '#/components/schemas/AutomaticLetter'}}
+                  letters: {type: array, items: {$ref: '#/components/schemas/AutomatedMessage'}}
               example:
                 letters:
                   - {occasion: stuck, is_on: false, subject: null, text: null, is_offer: false, reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}}
@@ -359,7 +359,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     put:
       tags: [letters]
-      operationId: setAutomaticLetter
+      operationId: updateAutomatedMessage
       x-scope: people
       summary: Update, enable or disable an automated message
       description: >-
@@ -371,14 +371,14 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/AutomaticLetterWish'}
+            schema: {$ref: '#/components/schemas/AutomatedMessageInput'}
             example: {occasion: stuck, is_on: false}
       responses:
         '200':
           description: The updated message.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/AutomaticLetter'}
+              schema: {$ref: '#/components/schemas/AutomatedMessage'}
               example: {occasion: stuck, is_on: false, subject: null, text: null, is_offer: false, reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -451,7 +451,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     patch:
       tags: [channels]
-      operationId: changeChannel
+      operationId: updateChannel
       x-scope: sales
       summary: Set the course of a channel and who has free access
       description: >-
@@ -518,7 +518,7 @@ components:
         with_course: {type: boolean, description: Students in the course have access.}
         show_ids: {type: array, items: {type: string, format: uuid}, description: Attendees of these events have access.}
         buyers: {type: integer, description: Buyers and ticket holders whose access has not expired.}
-    LetterText:
+    MessageText:
       type: string
       minLength: 1
       maxLength: 3000
@@ -526,7 +526,7 @@ components:
         Markdown. `{{name}}`, `{{lesson}}` and `{{course}}` are filled in for each recipient. If omitted for stuck, away and
         finishing, the default template is sent in each recipient's language.
     IsOffer: {type: boolean, default: false, description: A marketing message. It is emailed only to people who opted in.}
-    Occasion: {type: string, enum: [stuck, away, finishing], description: 'Stuck for a week, inactive for two weeks, or one lesson left.'}
+    MessageTrigger: {type: string, enum: [stuck, away, finishing], description: 'Stuck for a week, inactive for two weeks, or one lesson left.'}
     Reach:
       type: object
       required: [by_telegram, by_email, unreachable, limited]
@@ -536,7 +536,7 @@ components:
         unreachable: {type: integer, description: 'Unsubscribed, or have neither Telegram nor an email address.'}
         limited: {type: integer, description: Over the limit of 50 messages a day to people who have never signed in or paid.}
         failed: {type: integer, description: Delivery failed or is unconfirmed.}
-    BroadcastWish:
+    BroadcastInput:
       type: object
       additionalProperties: false
       properties:
@@ -554,7 +554,7 @@ components:
           description: Schedules the broadcast, up to 90 days ahead. Its recipients are chosen then. Stopping cancels it.
         user_id: {type: string, format: uuid, description: 'One student, instead of `audience`.'}
         subject: {type: string, maxLength: 100}
-        text: {$ref: '#/components/schemas/LetterText'}
+        text: {$ref: '#/components/schemas/MessageText'}
         is_offer: {$ref: '#/components/schemas/IsOffer'}
     Broadcast:
       type: object
@@ -573,21 +573,21 @@ components:
         recipients: {type: integer}
         outcomes: {$ref: '#/components/schemas/Reach'}
         created_at: {type: string, format: date-time}
-    AutomaticLetterWish:
+    AutomatedMessageInput:
       type: object
       required: [occasion, is_on]
       additionalProperties: false
       properties:
-        occasion: {$ref: '#/components/schemas/Occasion'}
+        occasion: {$ref: '#/components/schemas/MessageTrigger'}
         is_on: {type: boolean}
         subject: {type: string, maxLength: 100}
-        text: {$ref: '#/components/schemas/LetterText'}
+        text: {$ref: '#/components/schemas/MessageText'}
         is_offer: {$ref: '#/components/schemas/IsOffer'}
-    AutomaticLetter:
+    AutomatedMessage:
       type: object
       required: [occasion, is_on, subject, text, is_offer, reach]
       properties:
-        occasion: {$ref: '#/components/schemas/Occasion'}
+        occasion: {$ref: '#/components/schemas/MessageTrigger'}
         is_on: {type: boolean}
         subject: {type: string, nullable: true, description: 'Null: use the default template.'}
         text: {type: string, nullable: true, description: 'Null: use the default template.'}

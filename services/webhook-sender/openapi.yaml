@@ -125,7 +125,7 @@ paths:
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
     patch:
       tags: [webhooks]
-      operationId: changeWebhook
+      operationId: updateWebhook
       x-scope: courses
       summary: Update, pause or resume a webhook
       description: |
@@ -196,7 +196,7 @@ paths:
       - $ref: '#/components/parameters/WebhookId'
     post:
       tags: [webhooks]
-      operationId: replaceWebhookSecret
+      operationId: rotateWebhookSecret
       x-scope: courses
       summary: Rotate the signing secret
       description: The secret is returned only in this response. Events are also signed with the previous one for 24 hours.
@@ -295,7 +295,7 @@ paths:
                         state: {$ref: '#/components/schemas/DeliveryState'}
                         tries: {type: integer, minimum: 0}
                         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
-                        tried_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+                        tried_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
                         next_try_at:
                           type: string
                           format: date-time
@@ -435,8 +435,8 @@ components:
           nullable: true
           enum: [gone, failing]
           description: '`gone`: the endpoint returned 410. `failing`: deliveries failed for three days.'
-        failing_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
-        old_secret_until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
+        failing_since: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+        old_secret_until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
     WebhookWithSecret:
       allOf:

@@ -400,7 +400,7 @@ private:
         if (p.stream < 0 && now >= p.reconnect_at) {
             const auto age = std::chrono::ceil<std::chrono::seconds>(now - p.requested_at).count();
             p.stream =
-                send_request(i, fmt::format("/dashboard/moves?age={}", std::max<long>(1, age)), "", 2 * i);
+                send_request(i, fmt::format("/dashboard/updates?age={}", std::max<long>(1, age)), "", 2 * i);
             if (p.stream < 0)
                 p.reconnect_at = now + random_delay(spread_);
             else if (p.next == steady::time_point{})

@@ -75,7 +75,7 @@ await onEachScreen(site, async (page, screen) => {
   await rowOf(page, students[screen][0]).waitFor();
   assert.equal(await page.locator('#grants tr').count(), 1);
 
-  await page.goto(`${site}/admin/numbers?course=${course}`);
+  await page.goto(`${site}/admin/analytics?course=${course}`);
   await page.getByText('Unlocked but never watched').waitFor();
   await page.locator('#lessons summary').click();
   await page.locator('#unlocks-table summary').click();

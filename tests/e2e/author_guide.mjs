@@ -149,16 +149,16 @@ const plans = {
     },
     'Schedule a message': {
       0: inTurn(fill('Subject', 'Thank you'), fill('Message text', 'See you soon.')), 'Date and time': inMinutes(600),
-      Messages: inTurn(open('/admin/letters'), link('Thank you')),
+      Messages: inTurn(open('/admin/messages'), link('Thank you')),
     },
-    'Set up automated messages': { 0: open('/admin/letters'), 'View or edit message': see },
+    'Set up automated messages': { 0: open('/admin/messages'), 'View or edit message': see },
     'Answer support questions': { 0: cast('ask_question'), 'Your answer': 'In your library.', 'No reply needed': otherCase, 'Reply here': otherCase },
   },
   analytics: {
     Today: { 0: cast('stall_boris'), 'Message these students': otherCase },
     'Course analytics': { Show: otherCase, 'Stopped here': see, Message: see, Today: see, Health: otherCase, 'Export lessons as CSV': see },
     Health: {
-      0: open('/admin/trouble'), 'Needs attention': otherCase, 'Allow more devices': otherCase, 'Videos being retried automatically': otherCase,
+      0: open('/admin/problems'), 'Needs attention': otherCase, 'Allow more devices': otherCase, 'Videos being retried automatically': otherCase,
       'Retry all': otherCase, 'Compare and fix': see,
     },
   },

@@ -47,7 +47,7 @@ async function messageStuckStudents(page, checkPage) {
   assert.equal(clicks, 2);
   console.log(`from Today to the letter for all who are stuck: ${clicks} clicks`);
   const again = await page.evaluate((body) => Promise.all([1, 2].map(async () =>
-    (await fetch('/admin/write', { method: 'POST', body: new URLSearchParams(body) })).url)), sent.postData());
+    (await fetch('/admin/new-message', { method: 'POST', body: new URLSearchParams(body) })).url)), sent.postData());
   assert.deepEqual(again, [page.url(), page.url()]);
   await waitUntilSent(page, "Sent: 1 via Telegram, 2 by email, 1 unreachable.");
   await checkPage('sent');
@@ -132,7 +132,7 @@ async function offerToRita(page, checkPage) {
 
 // Tom has not been seen for 20 days, Ulla for two years.
 async function enableAutomation(page, checkPage) {
-  await page.goto(`${site}/admin/letters`);
+  await page.goto(`${site}/admin/messages`);
   await checkPage('history');
   await page.getByRole('link', { name: 'Automated messages' }).click();
   await page.locator('#stuck').getByText('this would be sent to 0 students now').waitFor();
@@ -140,7 +140,7 @@ async function enableAutomation(page, checkPage) {
   await checkPage('automatic');
   await page.locator('#away').getByRole('button', { name: 'Enable' }).click();
   await page.locator('#away').getByText('This message is enabled.').waitFor();
-  await page.goto(`${site}/admin/letters`);
+  await page.goto(`${site}/admin/messages`);
   await page.getByRole('link', { name: 'Ready to continue?' }).click();
   await waitUntilSent(page, 'Sent: 1 by email.');
   assert.deepEqual(emails.slice(3).map((m) => m.to), ['tom']);

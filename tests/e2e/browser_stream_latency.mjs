@@ -48,7 +48,7 @@ await inBrowser('film', async ({ signedIn }) => {
   const viewer = await signedIn('phone', params.viewer);
   for (const page of [author, viewer]) page.removeAllListeners('console'); // failed requests are the point here
   await author.addInitScript(clockCamera);
-  const film = new URL(`/admin/events/${params.show}/live/film`, author.url()).href;
+  const film = new URL(`/admin/events/${params.show}/live/browser-stream`, author.url()).href;
   await author.goto(film);
   await viewer.goto(new URL(`/live/${params.show}`, viewer.url()).href);
 

@@ -16,7 +16,7 @@ const follow = (selector) => async (page) => page.goto(await page.locator(select
 const waitForVideo = (page) => page.locator('.live-player > video[controls]').waitFor();
 
 async function dismissChecklist(page) {
-  for (const button of await page.locator('form[action$="/first-steps"] button').all()) await button.click();
+  for (const button of await page.locator('form[action$="/setup-checklist"] button').all()) await button.click();
   await page.goto('/admin');
 }
 
@@ -35,19 +35,19 @@ async function previewMessage(page, language) {
 const shots = {
   dashboard: { user: 'student', path: '/dashboard', isPhone: true, languages: ['en'] },
   today: { user: 'author', path: '/admin', prepare: dismissChecklist },
-  analytics: { user: 'author', path: `/admin/numbers?course=${COURSE}` },
-  health: { user: 'author', path: '/admin/trouble' },
+  analytics: { user: 'author', path: `/admin/analytics?course=${COURSE}` },
+  health: { user: 'author', path: '/admin/problems' },
   'connect-course': { user: 'author', path: '/admin/courses/connect?course=300001' },
   'course-videos': { user: 'author', path: `/admin/courses/${COURSE}/media` },
   students: { user: 'author', path: '/admin/students' },
   team: { user: 'author', path: `/admin/courses/${COURSE}/team` },
-  'message-compose': { user: 'author', path: '/admin/write', prepare: previewMessage },
-  'automated-messages': { user: 'author', path: '/admin/automatic-letters' },
+  'message-compose': { user: 'author', path: '/admin/new-message', prepare: previewMessage },
+  'automated-messages': { user: 'author', path: '/admin/automated-messages' },
   product: { user: 'visitor', path: '/shop', prepare: follow('main a:has-text("все уроки")') },
   sales: { user: 'author', path: '/admin/sales' },
   'homework-student': { user: 'student', path: '/work' },
   'homework-queue': { user: 'author', path: '/admin/work' },
-  'certificate-template': { user: 'author', path: '/admin/rewards/designs' },
+  'certificate-template': { user: 'author', path: '/admin/rewards/templates' },
   'my-certificates': { user: 'graduate', path: '/certificates', isPhone: true },
   'event-form': { user: 'author', path: '/admin/new-event' },
   'event-ticket': { user: 'graduate', path: '/tickets', isPhone: true },

@@ -13,10 +13,10 @@ await mkdir(images, { recursive: true });
 // Routes that do not return a page.
 const notPages = [
   /\/live\/recording\/download$/, // a file; tests/e2e/live/test_recording.py
-  /\/(stream|moves|csv|ics|ends\.ics|receipt|file|light)$/, // event streams, downloads and plain-text status
+  /\/(stream|updates|csv|ics|expiries\.ics|receipt|file|light)$/, // event streams, downloads and plain-text status
   /^\/(app\/)?play\//, // one use each; tests/e2e/test_site.py
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
-  /^\/(tickets\/\{id\}|take-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py
+  /^\/(tickets\/\{id\}|accept-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py
   /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts/test_analytics.py
   /^\/go\//, // leads to a lesson's page; tests/e2e/test_lesson_links.py
   /^\/free\//, // needs a selected lesson; tests/e2e/test_course.py
@@ -32,7 +32,7 @@ const notPages = [
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/test_identities.py
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
-const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: broadcast, channels: channel, posts: post }, '{redrive_id}': redrive, '{provider}': 'transfer' };
+const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, messages: broadcast, channels: channel, posts: post }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 Object.assign(filled, { '{code}': rewards.code, '{question}': rewards.question });
 Object.assign(filled, { '{secret_door}': boxOffice.door, '{secret}': boxOffice.offer });
 Object.assign(filled['{id}'], rewards.ids, boxOffice.ids);
@@ -40,16 +40,16 @@ Object.assign(filled['{id}'], rewards.ids, boxOffice.ids);
 const addresses = {
   '/T/{secret_code}': `/T/${boxOffice.code}`,
   '/t/{secret_code}': `/t/${boxOffice.code}`,
-  '/shop/{product}/waiting': `/shop/${boxOffice.kind}/waiting`,
+  '/shop/{product}/waitlist': `/shop/${boxOffice.kind}/waitlist`,
 };
 const queries = {
-  '/admin/trouble/failures': `course=${course}&for=itself&reason=`,
-  '/admin/trouble/buyers': `course=${course}`,
-  '/admin/numbers/students': `course=${course}&show=enrolled`,
+  '/admin/problems/failures': `course=${course}&for=itself&reason=`,
+  '/admin/problems/buyers': `course=${course}`,
+  '/admin/analytics/students': `course=${course}&show=enrolled`,
   '/admin/courses/connect': `course=${course}`,
   '/admin/students/{id}/merge': `from=${other}`,
   '/admin/search': 'q=an',
-  '/admin/write': 'audience=stuck',
+  '/admin/new-message': 'audience=stuck',
   '/block-sender': `token=${notifications[1]}`,
   '/login/password/set': 'token=unknown',
   '/profile/email/confirm': 'token=unknown',
@@ -91,7 +91,7 @@ async function sellSomething(page) {
     'days-1': '14', 'percent-1': '100', privacy: 'https://example.org/privacy' })) await page.locator(`[name="${name}"]`).fill(value);
   await page.getByRole('button', { name: 'Save' }).click();
   await page.waitForURL(`${site}/admin/sales`);
-  await page.goto(`${site}/admin/sales/money/transfer`);
+  await page.goto(`${site}/admin/sales/payment-methods/transfer`);
   await page.getByLabel('Bank details').fill('Anna Ivanova, account 40802 810 9 0000 0012345');
   await page.getByLabel('Who issues receipts').selectOption('nobody');
   await page.getByRole('button', { name: 'Verify and save' }).click();

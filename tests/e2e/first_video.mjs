@@ -10,7 +10,7 @@ const site = new URL(link).origin;
 async function connectCourse(page) {
   await followSignInLink(page, link, email);
   await page.getByRole('link', { name: 'Not now' }).click(); // to adding a sign-in method
-  await page.waitForURL((url) => url.pathname !== '/profile/way-in');
+  await page.waitForURL((url) => url.pathname !== '/profile/sign-in-methods');
   await passSecondFactor(page, email);
   await page.getByRole('link', { name: 'Courses', exact: true }).click();
   await page.getByLabel('Stepik course ID').fill(String(course));

@@ -113,7 +113,7 @@ await onEachScreen(site, async (page, screen) => {
   await consentInTelegram();
   await page.waitForURL((url) => url.origin === site && !url.pathname.startsWith('/login'));
   assert.equal(await page.getByRole('button', { name: /^Buy for/ }).count(), 0);
-  await page.goto(`${site}/profile/join`);
+  await page.goto(`${site}/profile/merge`);
   await checkPage('join');
 
   await forgetCookies(page);

@@ -92,7 +92,7 @@ class Browser {
   async signInByCode(email, code) {
     const { csrf } = await this.fields('/login');
     const page = await this.open(`${site}/login`, { csrf, email, code });
-    assert.equal(new URL(page.url).pathname, '/profile/way-in');
+    assert.equal(new URL(page.url).pathname, '/profile/sign-in-methods');
   }
 
   // The page that the user ends on, after signing in and consenting on Stepik.

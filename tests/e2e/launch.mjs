@@ -56,7 +56,7 @@ await inBrowser('launch', async ({ signedIn, checkPage }) => {
 
   await link('Обзор');
   assert.equal(author.url(), event);
-  const followUp = author.locator('a[href*="attended"][href*="-event_buyers"][href^="/admin/write"]', { hasText: '(1)' });
+  const followUp = author.locator('a[href*="attended"][href*="-event_buyers"][href^="/admin/new-message"]', { hasText: '(1)' });
   await reloadUntil(author, followUp);
   await checkPage(author, 'funnel');
   clicks = 0;

@@ -15,7 +15,7 @@ await inBrowser('live-numbers', async ({ signedIn, inMiniApp, checkPage }) => {
   await app.getByText('Ваша оценка: 4 из 5').waitFor();
 
   const author = await signedIn('desk', params.seller);
-  await author.goto(`${site}/admin/events/${params.show}/live/numbers`);
+  await author.goto(`${site}/admin/events/${params.show}/live/analytics`);
   await checkPage(author, 'numbers');
 
   // From the list of events to the studio: two clicks and a title.

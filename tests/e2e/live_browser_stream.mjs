@@ -17,7 +17,7 @@ function trackChunks() {
   window.sent = [];
   window.fetch = async (url, options) => {
     const response = await send(url, options);
-    if (!String(url).endsWith('/film')) return response;
+    if (!String(url).endsWith('/browser-stream')) return response;
     const piece = { filming: options.body.get('filming'), take: Number(options.body.get('take')), number: Number(options.body.get('piece')) };
     const isRepeated = window.sent.some((p) => p.take === piece.take && p.number === piece.number);
     window.sent.push({ ...piece, isRepeated });
@@ -30,7 +30,7 @@ await inBrowser('film', async ({ signedIn, checkPage }) => {
   const page = await signedIn('desk', params.link);
   await page.addInitScript(trackChunks);
   await page.goto(new URL(params.path, page.url()).href);
-  await page.locator('a[href$="/live/film"]').first().click();
+  await page.locator('a[href$="/live/browser-stream"]').first().click();
   await page.locator('[data-for=denied]').waitFor();
   assert.ok(await page.locator('#film-button').isDisabled());
 

@@ -55,7 +55,7 @@ try {
 
   const plain = await (await browser.newContext({ javaScriptEnabled: false, storageState: await context.storageState() })).newPage();
   plain.setDefaultTimeout(120_000);
-  await plain.goto(`${site}/admin/rewards/new-design`);
+  await plain.goto(`${site}/admin/rewards/new-template`);
   await plain.getByLabel('Название').fill('Без скриптов');
   await plain.locator('[value=preview]').click();
   await plain.locator('.paper').getByText('Без скриптов').waitFor();

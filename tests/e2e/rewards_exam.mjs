@@ -119,7 +119,7 @@ async function withScript(context) {
   await context.setOffline(false);
   await page.getByRole('heading', { name: 'Экзамен сдан!' }).waitFor();
   await checkPage(page, 'passed');
-  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith('/sittings/'))), []);
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith('/attempts/'))), []);
 }
 
 try {

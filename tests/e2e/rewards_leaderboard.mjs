@@ -8,17 +8,17 @@ const params = JSON.parse(given);
 await inBrowser('places', async ({ signedIn, inMiniApp, checkPage }) => {
   const student = await signedIn('desk', params.student);
   await student.goto(`${site}/library`);
-  const entry = student.locator('main a[href="/place"]');
+  const entry = student.locator('main a[href="/leaderboard"]');
   assert.equal(await entry.count(), 0);
 
   const author = await signedIn('phone', params.author);
-  await author.goto(`${site}/admin/rewards/places`);
+  await author.goto(`${site}/admin/rewards/leaderboards`);
   await author.getByRole('button', { name: 'Включить' }).click();
   await reloadUntil(author, author.getByText(/в этом месяце участву/));
   await checkPage(author, 'switch');
 
   await reloadUntil(student, entry);
-  await student.goto(`${site}/place`);
+  await student.goto(`${site}/leaderboard`);
   await student.getByRole('row', { name: 'это вы' }).waitFor();
   assert.ok(await student.getByRole('row').count() > 2);
   assert.doesNotMatch(await student.content(), /Отличников/);
@@ -26,7 +26,7 @@ await inBrowser('places', async ({ signedIn, inMiniApp, checkPage }) => {
 
   const app = await inMiniApp(params.bot, params.telegram);
   await app.locator('.bar a[href="/library"]').click();
-  await app.locator('main a[href="/place"]').last().click();
+  await app.locator('main a[href="/leaderboard"]').last().click();
   await app.getByRole('row', { name: 'это вы' }).waitFor();
   await checkPage(app, 'app');
   await app.getByRole('button', { name: 'Выйти из рейтинга' }).click();

@@ -15,7 +15,7 @@ async function control(path, body) {
 }
 
 async function sell(author, checkPage) {
-  await author.goto(`${site}/admin/rewards/designs/${params.design}`);
+  await author.goto(`${site}/admin/rewards/templates/${params.design}`);
   await author.getByLabel('Сертификат платный').check();
   await button(author, 'Сохранить').click();
   await author.getByText('Сертификат платный, но купить его нельзя').waitFor();
@@ -27,7 +27,7 @@ async function sell(author, checkPage) {
   await author.locator('#price-XTR').fill('300');
   await author.locator('[name=sell]').click();
   await author.locator('.finish').waitFor();
-  await author.goto(`${site}/admin/rewards/designs/${params.design}`);
+  await author.goto(`${site}/admin/rewards/templates/${params.design}`);
   await author.getByText('Товар в продаже').waitFor();
 
   await author.goto(`${site}/admin/rewards/exams/${params.exam}`);
@@ -52,7 +52,7 @@ async function takeExam(page, answer) {
   await page.locator('form[action$="/start"] button').click();
   await page.locator('main input[name=text]').fill(answer);
   await page.locator('.if-saved').waitFor();
-  await page.locator('form[action$="/hand-in"] button').last().click();
+  await page.locator('form[action$="/submit"] button').last().click();
   await page.locator('.verdict').waitFor();
 }
 

@@ -18,7 +18,7 @@ async function orderThree(page, checkPage) {
   await page.getByText(/^Войдите, чтобы купить «Попытка» за 900/).waitFor();
   await page.goto(`${site}${params.buyer[1]}&next=${encodeURIComponent(new URL(page.url()).searchParams.get('next'))}`);
   await page.locator('main button').first().click();
-  await page.waitForURL('**/profile/way-in?*'); // a link from staff asks for a permanent sign-in method first
+  await page.waitForURL('**/profile/sign-in-methods?*'); // a link from staff asks for a permanent sign-in method first
   await page.goto(site + new URL(page.url()).searchParams.get('next'), { waitUntil: 'commit' });
   await page.waitForURL(`${params.sandbox}/yookassa/pay/*`);
 }

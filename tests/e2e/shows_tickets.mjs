@@ -13,7 +13,7 @@ await inBrowser('tickets', async ({ signedIn, checkPage }) => {
   const [anna, friend, seller] = await Promise.all([signedIn('phone', params.anna), signedIn('phone', params.friend), signedIn('desk', params.seller)]);
 
   await anna.goto(`${site}/tickets`);
-  const transfer = anna.locator(`[href="/tickets/${params.tickets[0]}/hand-over"]`);
+  const transfer = anna.locator(`[href="/tickets/${params.tickets[0]}/transfer"]`);
   await transfer.evaluate((a) => { a.closest('details').open = true; }); // as it is for a person with one ticket
   await tap(transfer);
   await press(anna, 'Создать ссылку для друга');
@@ -39,7 +39,7 @@ await inBrowser('tickets', async ({ signedIn, checkPage }) => {
   await press(anna, 'Сохранить');
   await anna.getByText('Мария Петрова').first().waitFor();
 
-  await anna.goto(`${site}/tickets/${params.late}/give-back`);
+  await anna.goto(`${site}/tickets/${params.late}/return`);
   await press(anna, 'Запросить возврат');
   await anna.getByText('Мы сообщим ответ продавца').waitFor();
   await seller.goto(`${site}/admin`);

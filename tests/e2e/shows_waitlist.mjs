@@ -5,7 +5,7 @@ import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
 const [site, , given] = process.argv.slice(2);
 const params = JSON.parse(given);
-const product = params.line.replace('/waiting', '');
+const product = params.line.replace('/waitlist', '');
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 
 await inBrowser('waiting', async ({ signedIn, inMiniApp, checkPage }) => {

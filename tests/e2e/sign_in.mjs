@@ -26,7 +26,7 @@ export async function signIn(page, site, path, { email, code }) {
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.waitForURL((url) => !(url.pathname === '/login' && url.search));
   if (await page.getByText(/^The code is correct/).count() > 0) await signInByLink(page, site, email);
-  else if (new URL(page.url()).pathname === '/profile/way-in') await page.getByRole('link', { name: 'Not now' }).click();
+  else if (new URL(page.url()).pathname === '/profile/sign-in-methods') await page.getByRole('link', { name: 'Not now' }).click();
   if (new URL(page.url()).pathname !== new URL(path, site).pathname) await page.goto(`${site}${path}`);
   await passSecondFactor(page, email);
   await page.waitForURL(`${site}${path}`);

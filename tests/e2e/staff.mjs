@@ -54,7 +54,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('heading', { name: 'Home', exact: true }).waitFor();
 
   // one of two messages that were dead-lettered, each for its reason
-  await page.goto(`${site}/admin/trouble`);
+  await page.goto(`${site}/admin/problems`);
   assert.equal(await page.getByText('No action is needed').count(), 0);
   await page.getByRole('link', { name: queue }).click();
   for (let tries = 0; (await page.getByRole('article').count()) < 2; ++tries) {

@@ -14,7 +14,7 @@ async function signInAs(name, options) {
   await page.goto(site + links[name]);
   await page.getByRole('main').getByRole('button', { name: 'Sign in' }).click();
   await page.waitForURL((url) => url.pathname !== '/login/link');
-  if (page.url().includes('/profile/way-in')) await page.getByRole('link', { name: 'Not now' }).click();
+  if (page.url().includes('/profile/sign-in-methods')) await page.getByRole('link', { name: 'Not now' }).click();
   await page.waitForURL(`${site}/admin`);
   return page;
 }

@@ -26,10 +26,10 @@ def add_rewards(world, user_id):
     their ids."""
     design, rule = str(uuid.uuid4()), str(uuid.uuid4())
     exam, question = add_exam(world.gateway, COURSE)
-    world.gateway("PUT", f"/v1/places/{COURSE}", {"is_on": True})
+    world.gateway("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": True})
     world.gateway(
         "PUT",
-        f"/v1/certificate-designs/{design}",
+        f"/v1/certificate-templates/{design}",
         {"courses": [COURSE], "language": "en", "signer": "Boris", "is_on": True},
     )
     world.sql(
@@ -76,12 +76,12 @@ def add_box_office(world, admin, giver):
     admin, giver = world.visitor(admin), world.visitor(giver)
     eventually(120, "the show is on sale", lambda: "/order" in admin.get(show["path"]))
     (own,), (offered,) = (buy(types.SimpleNamespace(world=world), person, show) for person in (admin, giver))
-    offer = giver.send(f"/tickets/{offered}/hand-over", f"/tickets/{offered}/hand-over")
+    offer = giver.send(f"/tickets/{offered}/transfer", f"/tickets/{offered}/transfer")
     return {
         "ids": {"events": show["show_id"], "live": show["show_id"], "tickets": own},
         "kind": show["kinds"][0]["kind_id"],
         "code": re.search(r"/T/([0-9A-Z]+)", admin.get("/tickets"))[1],
-        "offer": re.search(r"/take-ticket/([\w-]+)", offer)[1],
+        "offer": re.search(r"/accept-ticket/([\w-]+)", offer)[1],
         "door": add_entrance(world, show, "Main door").split("/")[-1],
     }
 
@@ -138,7 +138,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
     eventually(90, "the videos are open", lambda: world.grants() == 18)
     rewards = add_rewards(world, ids[2])  # only who has passed a lesson keeps an earned certificate
     eventually(30, "the message is parked", lambda: QUEUE in world.ctl("dead", "list").stdout)
-    redrive = world.gateway("POST", f"/v1/parked-messages/{QUEUE}", {"reason": "try it"})["redrive_id"]
+    redrive = world.gateway("POST", f"/v1/dead-letters/{QUEUE}", {"reason": "try it"})["redrive_id"]
     eventually(30, "it is parked again", lambda: world.gateway("GET", f"/v1/redrives/{redrive}")["failed_again"] == 1)
     notifications = [
         world.sql(

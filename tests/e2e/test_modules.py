@@ -21,13 +21,13 @@ SELECTIONS = [
 ]
 # These routes are requested, too, but may reject or redirect. Every other route must show its page to somebody.
 WITHOUT_SAMPLE = (
-    r"^/(me|openapi.yaml|go/.*|p/.*|profile/way-in|admin/health|admin/rewards/designs|app/parts/live)$|/order$",  # redirects
+    r"^/(me|openapi.yaml|go/.*|p/.*|profile/sign-in-methods|admin/health|admin/rewards/templates|app/parts/live)$|/order$",  # redirects
     r"^/(login|connect)/|/confirm$",  # steps of signing in
     r"/play/|^/block-sender|^/(t|calendar|ticket-calendar)/",  # need a token
     r"^/school/|/(signatures|pictures)/|^/events/.*/posters/|/(picture|file|download)$",  # uploaded files
     r"^/certificates/.+/",  # files of a certificate that its holder has shared
     r"/exams/.*/stepik$",  # needs an import in progress
-    r"/waiting$",  # need a product that is sold out
+    r"/waitlist$",  # need a product that is sold out
     r"/drafts$",  # needs a language model
     r"/redrives/",  # needs a dead letter
 )
@@ -116,7 +116,7 @@ def test_nothing_depends_on_a_disabled_module(school):
     world, modules = school.world, school.world.modules
     if "rewards" in modules:
         design = {"courses": [COURSE], "signer": "Boris", "is_sold": True}
-        assert "is_sold" in str(world.gateway("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", design, expect=[400]))
+        assert "is_sold" in str(world.gateway("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", design, expect=[400]))
     if "box-office" in modules and "stage" not in modules:
         assert 'name="where" value="stream"' not in school.seller.get("/admin/new-event")
         with pytest.raises(AssertionError, match="400.*is_live"):

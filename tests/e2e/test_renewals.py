@@ -157,7 +157,7 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     rejected.phone.wait_for_message("We could not renew", "Pay by")
 
     # A transfer is confirmed after the grace period, when the buyer has bought the same time again.
-    author, transfer = shop.visit(AUTHOR), "/admin/sales/money/transfer"
+    author, transfer = shop.visit(AUTHOR), "/admin/sales/payment-methods/transfer"
     author.send(transfer, transfer, details="Account 1", receipts="nobody", **{"in-RUB": "on"})
     unpaid = shop.state(late).unpaid_order_id
     page = shop.visit(late.email).get(f"/purchases/{unpaid}")
@@ -167,7 +167,7 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     shop.pay(late, again := shop.order(late, small))
     shop.wait_until_paid(again)
     author = shop.visit(AUTHOR)
-    author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/arrived")
+    author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/mark-paid")
     late.phone.wait_for_message("You already own")
     shop.settle()
     author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/returned", what="sent", proof="1")
@@ -307,10 +307,10 @@ def test_renewal_is_refused_where_it_cannot_work(shop):
         shop.pay(who, order)
         shop.wait_until_paid(order)
         assert "does not renew automatically" in page()
-        assert "refused to save" in shop.visit(AUTHOR).get("/admin/sales/money/yookassa")
+        assert "refused to save" in shop.visit(AUTHOR).get("/admin/sales/payment-methods/yookassa")
     finally:
         shop.world.control("PUT", "/payments/yookassa", {"recurring": True})
-        shop.visit(AUTHOR).send("/admin/sales/money/yookassa", "/admin/sales/money/yookassa", offers_renewal="on")
+        shop.visit(AUTHOR).send("/admin/sales/payment-methods/yookassa", "/admin/sales/payment-methods/yookassa", offers_renewal="on")
 
 
 def test_bot_sells_a_subscription_in_the_chat(shop):

@@ -162,7 +162,7 @@ def test_team_works_through_a_morning_from_today(world):
         world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
     buy_and_ask(world, students[0])
     add_team(world)
-    world.visitor("author@example.org").send(f"/admin/courses/{COURSE}", f"/admin/courses/{COURSE}/first-steps")
+    world.visitor("author@example.org").send(f"/admin/courses/{COURSE}", f"/admin/courses/{COURSE}/setup-checklist")
     eventually(60, "the passed lessons are open", lambda: world.grants() == 2 * PASSING)
     world.stop("web-gateway")  # it looks for who is stuck at its start, and then only once a minute
     world.start("web-gateway", **gateway)
@@ -184,6 +184,6 @@ def test_team_works_through_a_morning_from_today(world):
 
     world.stop("monitor")
     assert "A service is not responding" in world.visitor("author@example.org").get(
-        "/admin/trouble"
+        "/admin/problems"
     ), "Health does not say that monitor's section is missing"
     world.assert_no_crashes()

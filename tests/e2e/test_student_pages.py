@@ -19,7 +19,7 @@ from visitor import Refused
 TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
 # The student who owns everything must see every other route.
 NOT_STUDENT_PAGES = re.compile(
-    r"^/(admin|door|invitation-to-team)\b|/bot$"  # for staff
+    r"^/(admin|door|team-invitations)\b|/bot$"  # for staff
     r"|^/(login|connect)\b|/(confirm|way-in)$|^/block-sender"  # need a token or a provider: test_every_page.py
     r"|^/(app|play)\b|^/dashboard/"  # parts of pages
     r"|^/(me$|go/|p/|t/)|/order$"  # redirects and aliases
@@ -65,7 +65,7 @@ def school():
         go_live(school, webinar)
         school.tonight = box_office.add_show(school, title="Вечер живого кода с разбором ваших проектов", hours=5)
         box_office.buy(school, owner, school.tonight)
-        school.unlinked_paths += [f"/shop/{webinar['kinds'][0]['kind_id']}/waiting", f"/live/{webinar['show_id']}/chat"]
+        school.unlinked_paths += [f"/shop/{webinar['kinds'][0]['kind_id']}/waitlist", f"/live/{webinar['show_id']}/chat"]
         yield school
         world.assert_no_crashes()
 
@@ -124,8 +124,8 @@ def test_contact_page_agrees_with_the_orders(school):
 
     with pytest.raises(Refused, match="404"):
         school.seller.get(f"/admin/students/{friend.id}")
-    transfer = f"/tickets/{tickets[0]}/hand-over"
-    link = re.search(r"/take-ticket/\w+", buyer.send(transfer, transfer))[0]
+    transfer = f"/tickets/{tickets[0]}/transfer"
+    link = re.search(r"/accept-ticket/\w+", buyer.send(transfer, transfer))[0]
     friend.send(link, link)
     page = school.seller.get(f"/admin/students/{friend.id}")
     assert school.show["show_id"] in page and order not in page
@@ -154,7 +154,7 @@ def test_ticket_holder_in_another_time_zone(school):
     )
     for path in ("/dashboard", "/library", "/tickets", "/events", "/shop", school.tonight["path"]):
         assert f"{venue_time} (Москва, UTC+3)" in holder.get(path), path
-    assert "/tickets/{id}/hand-over" not in walk(school, "ticket-holder", holder, time_zone="Asia/Novosibirsk")
+    assert "/tickets/{id}/transfer" not in walk(school, "ticket-holder", holder, time_zone="Asia/Novosibirsk")
 
 
 @pytest.mark.long("browser")

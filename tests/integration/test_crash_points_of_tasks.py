@@ -33,7 +33,7 @@ class TaskCrashRun(CrashRun):
             "package_id": self.shop.package,
             "words": "Please look at it.",
         }
-        shop.ask(self.buyer, "POST", "/v1/me/units", submission)
+        shop.ask(self.buyer, "POST", "/v1/me/submissions", submission)
         deadline = time.monotonic() + 900
         while submission["task_id"] not in self.results:
             assert time.monotonic() < deadline, "the task was never completed"

@@ -55,7 +55,7 @@ def count_audit_rows(world):
 
 
 def count_dead_letters(world):
-    return sum(q["parked"] for q in world.gateway("GET", "/v1/parked-messages")["queues"])
+    return sum(q["parked"] for q in world.gateway("GET", "/v1/dead-letters")["queues"])
 
 
 def test_redrive_applies_each_message_once():

@@ -22,11 +22,11 @@ def test_unconfirmed_calls_are_reported_within_five_minutes(world):
     eventually(60, "the first lesson is open", world.grants)
 
     def reported_problems():
-        return {fault["kind"]: fault for fault in world.gateway("GET", "/v1/trouble")["trouble"]}
+        return {fault["kind"]: fault for fault in world.gateway("GET", "/v1/problems")["trouble"]}
 
     world.control("POST", "/faults", {"target": "boomstream", "kind": "bad_gateway_html", "share": 1})
     started_at = time.monotonic()
-    world.gateway("POST", "/v1/revokes", {"user": user, "course": COURSE, "lesson": first, "reason": "a refund"})
+    world.gateway("POST", "/v1/revocations", {"user": user, "course": COURSE, "lesson": first, "reason": "a refund"})
     world.gateway("POST", "/v1/grants", {"user": user, "course": COURSE, "lesson": second, "reason": "a gift"})
     eventually(30, "a call has failed", lambda: world.sql("select 1 from access.buyers where reason is not null"))
     world.kill_and_restart("boomstream-grant")

@@ -108,7 +108,7 @@ def test_staff_revoke_and_grant_by_hand(world, lessons, students):
     user = students[1][1]
     body = {"user": user, "course": COURSE, "lesson": lessons[0], "reason": "asked for by the test"}
     before = world.grants()
-    world.gateway("POST", "/v1/revokes", body)
+    world.gateway("POST", "/v1/revocations", body)
     eventually(30, "revoked", lambda: world.grants() == before - 1)
     why = world.gateway("GET", f"/v1/why?user={user}&course={COURSE}&lesson={lessons[0]}")
     assert why["open"] is False and "asked for by the test" in str(why), f"the reason is not reported: {why}"
@@ -314,8 +314,8 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
         result.returncode == 1 and "1 failed again" in result.stdout
     ), f"it was understood: {result.stdout}{result.stderr}"
     # the same by the API
-    queue = "/v1/parked-messages/boomstream-grant.passes"
-    assert {"queue": "boomstream-grant.passes", "parked": 1} in world.gateway("GET", "/v1/parked-messages")[
+    queue = "/v1/dead-letters/boomstream-grant.passes"
+    assert {"queue": "boomstream-grant.passes", "parked": 1} in world.gateway("GET", "/v1/dead-letters")[
         "queues"
     ], "the API does not report it"
     parked = world.gateway("GET", queue)["messages"][0]

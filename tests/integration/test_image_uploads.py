@@ -35,8 +35,8 @@ ROUTES = [  # the path, the field, where the image is stored, and the photo's si
     ("/v1/shows/{show}", "poster", POSTER, (960, 1280)),
     ("/admin/posts/{post}/picture", "picture", BACKGROUND, (1200, 1600)),
     ("/v1/posts/{post}/picture", "picture", BACKGROUND, (1200, 1600)),
-    ("/admin/rewards/designs/{design}/signature", "picture", SIGNATURE, (122, 162)),
-    ("/v1/certificate-designs/{design}/signature", "picture", SIGNATURE, (122, 162)),
+    ("/admin/rewards/templates/{design}/signature", "picture", SIGNATURE, (122, 162)),
+    ("/v1/certificate-templates/{design}/signature", "picture", SIGNATURE, (122, 162)),
     ("/admin/sales/products/{product}/page", "cover", LANDING + "'cover'", (540, 720)),
     ("/admin/sales/products/{product}/page", "face", LANDING + "'face'", (192, 256)),
 ]
@@ -66,7 +66,7 @@ def school():
             "show": world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", SHOW)["show_id"],
             "design": uuid.uuid4(),
         }
-        world.gateway("PUT", f"/v1/certificate-designs/{school.ids['design']}", {"courses": [COURSE]})
+        world.gateway("PUT", f"/v1/certificate-templates/{school.ids['design']}", {"courses": [COURSE]})
         yield school
         world.assert_no_crashes()
 

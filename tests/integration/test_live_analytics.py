@@ -60,7 +60,7 @@ def test_analytics_are_exact_and_fast():
             show_id,
             show_id,
         )
-        numbers = world.gateway("GET", f"/v1/streams/{show_id}/numbers")
+        numbers = world.gateway("GET", f"/v1/streams/{show_id}/analytics")
         assert (numbers["peak"], numbers["audience"]["live_seconds"], numbers["audience"]["saw_offer"]) == (
             VIEWERS,
             VIEWERS * 7200,
@@ -68,8 +68,8 @@ def test_analytics_are_exact_and_fast():
         ), f"the sums are wrong: {numbers['audience']}"
         author = seller(school)
         paths = {
-            "analytics": f"/admin{show['path']}/live/numbers",
-            "analytics as CSV": f"/admin{show['path']}/live/numbers/csv",
+            "analytics": f"/admin{show['path']}/live/analytics",
+            "analytics as CSV": f"/admin{show['path']}/live/analytics/csv",
             "attendees": f"/admin/students?audience=attended:{show_id}",
             "attendees as CSV": f"/admin/students/csv?audience=attended:{show_id}",
         }

@@ -67,7 +67,7 @@ def access_loss_scenarios(school, show, for_course):
     holder, season = add_person(school), uuid.uuid4()
     world.gateway(
         "PUT",
-        f"/v1/seasons/{season}",
+        f"/v1/season-passes/{season}",
         {
             "course_id": COURSE,
             "title": "Season",

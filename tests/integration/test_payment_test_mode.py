@@ -36,7 +36,7 @@ def school():
 
 @pytest.mark.parametrize("provider", ACCOUNTS)
 def test_only_staff_pay_with_test_keys(school, provider):
-    world, product, page = school.world, school.product, f"/admin/sales/money/{provider}"
+    world, product, page = school.world, school.product, f"/admin/sales/payment-methods/{provider}"
     account, test_keys, live_keys, price = ACCOUNTS[provider]
     payment_method, currency = f"{provider} {price}", price.split()[0]
     staff, student = school.add_author(f"{provider}@example.org", locale="en"), school.enrol()
@@ -60,7 +60,7 @@ def test_only_staff_pay_with_test_keys(school, provider):
     world.control("PUT", f"/payments/{provider.replace('_', '-')}", account)
     saved = author.send(page, page, **test_keys)
     assert "These are test keys" in saved and product in saved and "active and available to buyers" not in saved
-    assert "test mode: staff only" in author.get("/admin/sales/money")
+    assert "test mode: staff only" in author.get("/admin/sales/payment-methods")
     assert "is using test keys" in author.get("/admin/sales")
     assert not any(is_public())
 
@@ -79,7 +79,7 @@ def test_only_staff_pay_with_test_keys(school, provider):
 
     assert "These are test keys" not in author.send(page, page, **live_keys)
     assert all(is_public())
-    for path in ("/admin/sales/orders", f"/admin/sales/entries?order={order}", "/purchases"):
+    for path in ("/admin/sales/orders", f"/admin/sales/ledger?order={order}", "/purchases"):
         assert "(test)" in author.get(path), path
     assert world.gateway("GET", f"/v1/orders/{order}")["is_test"]
     assert "This is a test order" not in buyer.send(f"/purchases/{forged}", f"/purchases/{forged}/pay", way=provider)

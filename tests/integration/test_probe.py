@@ -219,7 +219,7 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
 
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):
     def reported_problems():
-        tried = world.gateway("POST", f"/v1/courses/{COURSE}/try-keys", {**KEYS, "default_subscription": "SBXVIDEO"})
+        tried = world.gateway("POST", f"/v1/courses/{COURSE}/key-checks", {**KEYS, "default_subscription": "SBXVIDEO"})
         assert tried["good"] == (not tried["faults"])
         return [fault["fault"] for fault in tried["faults"]]
 

@@ -301,7 +301,7 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
     sentence = translate_to_russian(kind.get("says_of_student") or kind["says"][0])
     for reader in readers:
         for place, text in [
-            *((path, reader.page(path)) for path in ("/admin/trouble", "/admin")),
+            *((path, reader.page(path)) for path in ("/admin/problems", "/admin")),
             ("the bot", reader.menu()),
         ]:
             assert (sentence in text) == reader.should_see(
@@ -311,10 +311,10 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
             assert not english, f"{name}, {reader.role}, {place}: English among Russian: {english and english[0]}"
     if "author" in kind["for"] and "operator" in kind["for"]:
         assert (
-            readers[0].page("/admin/trouble").count(translate_to_russian("Stepik and Boomstream are responding.")) == 2
+            readers[0].page("/admin/problems").count(translate_to_russian("Stepik and Boomstream are responding.")) == 2
         ), f"{name}: its course is shown as working"
     assert translate_to_russian(kind["advice"]) in readers[2].page("/admin"), f"{name}: Today has no remedy"
-    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/trouble")["trouble"]]
+    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["trouble"]]
     assert reported == [(name, kind["advice"])], f"{name}: the API reports {reported}"
 
 
@@ -323,8 +323,8 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
     assert "ok      backup" not in world.ctl("doctor", check=False).stdout
     world.sql("insert into accounts.backups values ('backup', now(), now(), ''), ('archive', now(), null, '')")
     try:
-        assert [fault["kind"] for fault in world.gateway("GET", "/v1/trouble")["trouble"]] == ["backup"]
-        assert translate_to_russian(reason) in readers[2].page("/admin/trouble")
+        assert [fault["kind"] for fault in world.gateway("GET", "/v1/problems")["trouble"]] == ["backup"]
+        assert translate_to_russian(reason) in readers[2].page("/admin/problems")
         for command in ("status", "doctor"):
             done = world.ctl(command, check=False)
             assert done.returncode == 3 and reason in done.stdout and "ok      backup" not in done.stdout

@@ -18,7 +18,7 @@ SECRET = "s3cr3t"
 def secret_paths():
     slices = "".join(path.read_text() for path in ROOT.glob("services/*/slice.json"))
     declared = {re.sub(r"\{\w+\}", SECRET, path) for path in re.findall(r'"path": "([^"]*\{secret_[^"]*)"', slices)}
-    assert {f"/T/{SECRET}", f"/door/{SECRET}", f"/invite/{SECRET}"} <= declared
+    assert {f"/T/{SECRET}", f"/entrance/{SECRET}", f"/invite/{SECRET}"} <= declared
     return [*declared, f"/login/link?token={SECRET}", f"/media/{SECRET}/index.m3u8", f"/telegram/{SECRET}"]
 
 

@@ -42,7 +42,7 @@ def enable_for_past_graduates(world):
     design, started_at = "01900000-0000-7000-8000-000000000001", time.monotonic()
     world.gateway(
         "PUT",
-        f"/v1/certificate-designs/{design}",
+        f"/v1/certificate-templates/{design}",
         {
             "courses": [course],
             "title": "Old",

@@ -29,14 +29,14 @@ TAKERS = int(os.environ.get("TAKERS", "500"))
 QUESTIONS, SECONDS_BETWEEN_TAPS, OUTAGE, GRACE = 40, 3, 6, 5
 
 
-class ExamTaker:
+class ExamParticipant:
     """Sends what exam.js sends. The text of an answer is "yes" if its version is even, so the database shows whether
     the two belong together."""
 
     def __init__(self, world, stepik_id, exam):
         visitor = world.visitor(f"{stepik_id}@example.org")
         page = visitor.send(f"/exams/{exam}", f"/exams/{exam}/start")
-        self.attempt_id = re.search(r'data-sitting="/sittings/([^"]+)"', page)[1]
+        self.attempt_id = re.search(r'data-sitting="/attempts/([^"]+)"', page)[1]
         self.csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
         self.cookie = "; ".join(f"{cookie.name}={cookie.value}" for cookie in visitor.cookies)
         self.connection = http.client.HTTPConnection(urllib.parse.urlsplit(world.gateway_url).netloc, timeout=8)
@@ -50,7 +50,7 @@ class ExamTaker:
         try:
             self.connection.request(
                 "POST",
-                f"/sittings/{self.attempt_id}/answers",
+                f"/attempts/{self.attempt_id}/answers",
                 body,
                 {
                     "Cookie": self.cookie,
@@ -124,7 +124,7 @@ def start_attempts(world):
     for instance in ("rewards", "rewards-2"):
         world.start("rewards", instance)
     eventually(180, "all may sit", lambda: world.sql("select count(*) from rewards.certificates")[0][0] == TAKERS)
-    return [ExamTaker(world, person, exam) for person in people]
+    return [ExamParticipant(world, person, exam) for person in people]
 
 
 def assert_nothing_lost(world, takers):

@@ -43,7 +43,7 @@ def test_freed_seat_goes_to_the_first_on_the_waitlist():
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
         show = add_show(school, places=1)
         product = show["kinds"][0]["kind_id"]
-        line = f"/shop/{product}/waiting"
+        line = f"/shop/{product}/waitlist"
         buy(school, add_person(school), show)
         people = [add_person(school) for _ in range(PEOPLE)]
         for person in people:

@@ -29,7 +29,7 @@ class AttackedSchool:
         self.invitation_path = invitation["url"].removeprefix(world.gateway_url)
         self.cookies = [cookie_of(world.visitor(self.school.enrol()["email"])) for _ in range(students)]
         design = {"courses": [COURSE], "signer": "Boris", "is_on": True}
-        world.gateway("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", design)
+        world.gateway("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", design)
         self.school.finish(self.school.enrol("Anna", "Petrova"))
         share = "update rewards.certificates set shared_at = now() where state = 'issued' returning code"
         self.certificate_code = eventually(120, "a certificate is issued", lambda: world.sql(share))[0][0]

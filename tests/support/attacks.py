@@ -195,7 +195,7 @@ def forged_webhooks(target):
     line = Connection(target)
     return lambda: line.ask(
         "POST",
-        f"/billing/notices/yookassa/{random.randbytes(16).hex()}",
+        f"/billing/webhooks/yookassa/{random.randbytes(16).hex()}",
         random_bytes(random.choice((4000, 64_000, 256_000))),
         Content_Type="application/json",
     )
@@ -231,7 +231,7 @@ def many_streams(target):
 
     def step():
         s = socket.create_connection(("127.0.0.1", target.port), timeout=60)
-        s.sendall(f"GET /dashboard/moves HTTP/1.1\r\nHost: x\r\nCookie: {target.student_cookie}\r\n\r\n".encode())
+        s.sendall(f"GET /dashboard/updates HTTP/1.1\r\nHost: x\r\nCookie: {target.student_cookie}\r\n\r\n".encode())
         s.recv(4096)
         answered["held"] += 1
         open_ones.append(s)
@@ -336,7 +336,7 @@ def progress_checks(target):
 def grants_and_revokes(target):
     """An author unlocks and locks one lesson, which costs calls to Boomstream."""
     body = {"user": target.student_email, "course": target.course, "lesson": target.lesson, "reason": "A test"}
-    grant, revoke = (repeated_call(target, target.author_key, "POST", p, body) for p in ("/v1/grants", "/v1/revokes"))
+    grant, revoke = (repeated_call(target, target.author_key, "POST", p, body) for p in ("/v1/grants", "/v1/revocations"))
     return lambda: (grant(), revoke())[1]
 
 

@@ -31,7 +31,7 @@ def seller(school):
 
 def set_up_provider(school, provider, **settings):
     """Saves the seller's settings for a payment method. That page needs a sign-in of the last ten minutes."""
-    path = f"/admin/sales/money/{provider}"
+    path = f"/admin/sales/payment-methods/{provider}"
     school.world.visitor(SELLER).send(path, path, **settings)
 
 

@@ -96,7 +96,7 @@ def check_api(world, ids):
         "its cancellation", world.gateway("POST", f"/v1/broadcasts/{later['broadcast_id']}/stop")["state"], "stopped"
     )
 
-    rules = f"/v1/automatic-letters/{COURSE}"
+    rules = f"/v1/automated-messages/{COURSE}"
     world.gateway("PUT", rules, {"occasion": "finishing", "is_on": False, "text": "Nearly!"})
     expect(
         "the automated messages",

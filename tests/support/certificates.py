@@ -118,7 +118,7 @@ class Graduation:
         a validator made of third-party libraries must both classify each credential correctly."""
         count, files = len(students) // 3, [s["jws"] for s in students]
         for student in students[count : 2 * count]:
-            self.world.gateway("POST", f"/v1/certificates/{student['certificate']}/withdraw", {"reason": "Списано"})
+            self.world.gateway("POST", f"/v1/certificates/{student['certificate']}/revoke", {"reason": "Списано"})
         for student in students[2 * count :]:
             self.world.gateway("PUT", f"/v1/certificates/{student['certificate']}/name", {"name": "Анна Сидорова"})
         edited = [

@@ -36,10 +36,10 @@ def print_ticket(world, code, folder):
 
 def add_entrance(world, show, title):
     """Returns the path of the new entrance's scanner link."""
-    return world.gateway("POST", f"/v1/shows/{show['show_id']}/doors", {"title": title})["url"].removeprefix(
+    return world.gateway("POST", f"/v1/shows/{show['show_id']}/entrances", {"title": title})["url"].removeprefix(
         world.gateway_url
     )
 
 
 def check_in_report(world, show):
-    return world.gateway("GET", f"/v1/shows/{show['show_id']}/doors")["report"]
+    return world.gateway("GET", f"/v1/shows/{show['show_id']}/entrances")["report"]

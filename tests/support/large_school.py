@@ -106,8 +106,8 @@ class LargeSchool:
         go_live(school, show, "over")
 
         ids["exam"], ids["exam_question"] = add_exam(api, COURSE)
-        api("PUT", f"/v1/places/{COURSE}", {"is_on": True})
-        api("PUT", f"/v1/certificate-designs/{ids['design']}", {"courses": [COURSE], "signer": "Boris", "is_on": True})
+        api("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": True})
+        api("PUT", f"/v1/certificate-templates/{ids['design']}", {"courses": [COURSE], "signer": "Boris", "is_on": True})
         eventually(60, "the bot has read its gifts", lambda: world.sql("select 1 from telegram.gift_lists"))
         api("PUT", f"/v1/gifts/rules/{ids['gift_rule']}", {"occasion": "certificate"})
         api("PUT", f"/v1/packages/{ids['package']}", {**in_course, "title": "Reviews"})

@@ -300,7 +300,7 @@ class RenewalShop:
         def is_done():  # a call that fails postpones its account by an hour, so we ask again
             is_behind = self.world.sql(behind, began)
             if is_behind:
-                self.visit(AUTHOR).send("/admin/sales/money", "/admin/sales/comparison")
+                self.visit(AUTHOR).send("/admin/sales/payment-methods", "/admin/sales/reconciliation")
             return not is_behind
 
         eventually(180, "all accounts are reconciled", is_done, every=2)

@@ -90,9 +90,9 @@ def add_core_samples(school):
         f"/admin/students/imports/{imported}",
         f"/admin/students/imports/{imported}/csv",
         f"/admin/students/{ids['student']}/merge?from={classmate['id']}",
-        f"/admin/trouble/buyers?course={COURSE}",
-        f"/admin/trouble/failures?course={COURSE}&for=itself&reason=",
-        "/invitation-to-team/" + re.search(r"invitation-to-team(?:/|&#x2F;)([\w-]+)", author.send(team, team))[1],
+        f"/admin/problems/buyers?course={COURSE}",
+        f"/admin/problems/failures?course={COURSE}&for=itself&reason=",
+        "/team-invitations/" + re.search(r"team-invitations(?:/|&#x2F;)([\w-]+)", author.send(team, team))[1],
     ]
 
 
@@ -121,8 +121,8 @@ def add_ticket(school):
     school.show = box_office.add_show(school, is_live="stage" in school.world.modules)
     school.ids["show"], student = school.show["show_id"], school.sign_in("student")
     _, spare = box_office.buy(school, student, school.show, quantity=2)
-    offer = student.send(f"/tickets/{spare}/hand-over", f"/tickets/{spare}/hand-over")
-    return [add_entrance(school.world, school.show, "Main door"), re.search(r"/take-ticket/[\w-]+", offer)[0]]
+    offer = student.send(f"/tickets/{spare}/transfer", f"/tickets/{spare}/transfer")
+    return [add_entrance(school.world, school.show, "Main door"), re.search(r"/accept-ticket/[\w-]+", offer)[0]]
 
 
 def add_package(school):
@@ -141,9 +141,9 @@ def add_draft(school):
 
 def add_rewards(school):
     api, design = school.world.gateway, {"courses": [COURSE], "signer": "Boris", "is_on": True}
-    api("PUT", f"/v1/places/{COURSE}", {"is_on": True})
-    api("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", design)
-    api("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", {**design, "exam_id": add_exam(api, COURSE)[0]})
+    api("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": True})
+    api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", design)
+    api("PUT", f"/v1/certificate-templates/{uuid.uuid4()}", {**design, "exam_id": add_exam(api, COURSE)[0]})
     eventually(60, "a certificate is issued", lambda: api("GET", "/v1/certificates?state=issued")["certificates"])
     eventually(60, "the bot has read its gifts", lambda: school.world.sql("select 1 from telegram.gift_lists"))
     api("PUT", f"/v1/gifts/rules/{uuid.uuid4()}", {"occasion": "certificate"})

@@ -6,13 +6,13 @@ from support.world import Failed
 
 def create_transfer_link(holder, ticket):
     """Creates a ticket transfer link. Returns its path."""
-    page = f"/tickets/{ticket}/hand-over"
-    return re.search(r"/take-ticket/[0-9a-f]{32}", holder.send(page, page))[0]
+    page = f"/tickets/{ticket}/transfer"
+    return re.search(r"/accept-ticket/[0-9a-f]{32}", holder.send(page, page))[0]
 
 
 def return_ticket(holder, ticket):
     """Presses the button. Returns the next page."""
-    page = f"/tickets/{ticket}/give-back"
+    page = f"/tickets/{ticket}/return"
     return holder.send(page, page)
 
 

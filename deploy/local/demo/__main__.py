@@ -207,7 +207,7 @@ def add_rewards(system):
     exam, _ = add_exam(api, recovery.COURSE)
     api(
         "PUT",
-        f"/v1/certificate-designs/{uuid.uuid4()}",
+        f"/v1/certificate-templates/{uuid.uuid4()}",
         {
             "courses": [recovery.COURSE],
             "exam_id": exam,
@@ -218,7 +218,7 @@ def add_rewards(system):
             "is_on": True,
         },
     )
-    api("PUT", f"/v1/places/{recovery.COURSE}", {"is_on": True})
+    api("PUT", f"/v1/leaderboards/{recovery.COURSE}", {"is_on": True})
     system.control("PUT", "telegram/balance", {"stars": 210})
     system.control(
         "POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"}

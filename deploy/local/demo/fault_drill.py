@@ -24,7 +24,7 @@ class FaultDrill:
         self.done = set()
         self.findings = {}  # findings of coursegate-ctl doctor, by runbook section
         self.own_fault = 0  # the user may have injected other faults
-        path = "/status" if "monitor" in system.modules else "/admin/trouble"
+        path = "/status" if "monitor" in system.modules else "/admin/problems"
         self.page = {
             "is_on": False,
             "sabotages": [],

@@ -98,7 +98,7 @@ std::string fault::help_page_path() const
     if (const auto at = out.find("{course}"); at != out.npos)
         out.replace(at, 8, std::to_string(course_id.value_or(0)));
     if (const auto at = out.find("{detail}"); at != out.npos)
-        return rows > 1 ? "/admin/trouble" : out.replace(at, 8, base::percent_encode(detail)); // lists each
+        return rows > 1 ? "/admin/problems" : out.replace(at, 8, base::percent_encode(detail)); // lists each
     return out;
 }
 

@@ -139,7 +139,7 @@ TEST_CASE("a wrong slice.json is rejected with the name of the file and the memb
         {"/speaks_for", "anybody", "speaks_for 'anybody' must have the same format as 'telegram_users'"},
         {"/navigation/0/path", "/store", "navigation[0].path '/store' is not one of its GET routes"},
         {"/navigation/0/for", "tools", "navigation[0].for must not be 'tools' or 'providers'"},
-        {"/navigation/0/place", "top", "navigation[0].place 'top' must have the same format as 'sales'"},
+        {"/navigation/0/leaderboard", "top", "navigation[0].place 'top' must have the same format as 'sales'"},
         {"/navigation/0/only_with", "sold",
             "navigation[0].only_with is allowed only on entries whose place is 'health'"},
         {"/today_lines/0/says", {"Sales"}, "today_lines[0].says must be a singular and a plural form"},

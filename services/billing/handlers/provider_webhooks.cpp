@@ -1,4 +1,4 @@
-// Providers' webhooks about payments, at POST /billing/notices/{provider}/{token}. A webhook is only a hint, from
+// Providers' webhooks about payments, at POST /billing/webhooks/{provider}/{token}. A webhook is only a hint, from
 // any sender: the payment worker reads the payment from the provider before it credits anything.
 #include "handlers/context.hpp"
 #include "storage/payments.hpp"
@@ -48,7 +48,7 @@ async::task<bool> is_known_webhook_url(const context& ctx, http::request& reques
 
 std::vector<site::inner_route> provider_webhook_routes(const context& ctx)
 {
-    return {{"POST", "/billing/notices/{provider}/{secret_token}",
+    return {{"POST", "/billing/webhooks/{provider}/{secret_token}",
         [&ctx](http::request& request, const visitor&) { return handle_provider_webhook(ctx, request); },
         [&ctx](http::request& request) { return is_known_webhook_url(ctx, request); }}};
 }

@@ -115,7 +115,7 @@ std::vector<seller_account> list_provider_accounts(db::transaction& tx, const ba
             a.currencies.push_back(parse_currency(word).value());
         a.has_secret = !r["secret_box"].is_null();
         a.has_webhook_secret = !r["notice_secret_box"].is_null();
-        a.webhook_path = "/billing/notices/" + a.provider + "/" + db::get<std::string>(r, "notice_token");
+        a.webhook_path = "/billing/webhooks/" + a.provider + "/" + db::get<std::string>(r, "notice_token");
         a.compared_at = db::get_optional<base::time_point>(r, "compared_until");
         out.push_back(std::move(a));
     }

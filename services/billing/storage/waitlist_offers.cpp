@@ -109,7 +109,7 @@ bool requeue_lapsed_offers(db::transaction& tx)
         auto n = waitlist_notification(r, "lapsed", say("Your waitlist offer has expired"),
             say("You were moved to the end of the waitlist for “{title}”. You will get one more offer when "
                 "it is your turn."));
-        n.set_link("/shop/" + base::to_string(db::get<base::uuid>(r, "product_id")) + "/waiting",
+        n.set_link("/shop/" + base::to_string(db::get<base::uuid>(r, "product_id")) + "/waitlist",
             say("View waitlist"));
         outbox::add(tx, service, n);
     }

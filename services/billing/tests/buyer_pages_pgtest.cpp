@@ -114,7 +114,7 @@ TEST_CASE(
         base::to_string(s.anna.session_id) + "', sha256('x'), '" + base::to_string(s.anna.user_id) +
         "', 'code', now() + interval '1 hour', 'user/" + bob + "')");
     const auto page = s.get_page("/shop?course=5&lesson=501");
-    CHECK(s.submit_checkout(page).starts_with("/profile/way-in?needed=1&next=%2Fshop%2F"));
+    CHECK(s.submit_checkout(page).starts_with("/profile/sign-in-methods?needed=1&next=%2Fshop%2F"));
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
     s.sql("update accounts.user_roles set course_id = 5"); // the seller's own code
     const auto to = s.submit_checkout(page);
@@ -124,7 +124,7 @@ TEST_CASE(
     s.sql("update accounts.user_roles set course_id = 6");
     const auto purchase = to.substr(0, to.find('?'));
     const auto setup_path =
-        "/profile/way-in?needed=1&next=%2Fpurchases%2F" + purchase.substr(purchase.rfind('/') + 1);
+        "/profile/sign-in-methods?needed=1&next=%2Fpurchases%2F" + purchase.substr(purchase.rfind('/') + 1);
     for (const std::string method : {"yookassa", "transfer", "crypto_pay USDT 20"})
         CHECK(s.gateway.post(s.anna, purchase + "/pay", {{"way", method}}).headers.get("Location") ==
               setup_path);

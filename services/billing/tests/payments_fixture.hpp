@@ -198,7 +198,7 @@ public:
     {
         auto& path = webhook_paths_[provider];
         if (path.empty())
-            path = "/billing/notices/" + provider + "/" +
+            path = "/billing/webhooks/" + provider + "/" +
                    query_value("select notice_token from billing.provider_accounts where provider = '" +
                                provider + "'");
         return gateway.call({}, "POST", path, n.body, n.headers).status;

@@ -138,7 +138,7 @@ TEST_CASE("web-gateway can check whether a webhook URL is ours", "[payments]")
     const auto secret =
         t.query_value("select notice_token from billing.provider_accounts where provider = 'yookassa'");
     const auto status_of = [&](const std::string& rest) {
-        return t.gateway.call({}, "OPTIONS", "/billing/notices/" + rest).status;
+        return t.gateway.call({}, "OPTIONS", "/billing/webhooks/" + rest).status;
     };
     CHECK(status_of("yookassa/" + secret) == 204);
     CHECK(status_of("yookassa/" + secret + "0") == 404);

@@ -138,7 +138,7 @@ TEST_CASE(
         const auto payment = o.add_payment(order, "transfer");
         o.poll_payment_once(payment);
         const auto path = "/orders/" + base::to_string(order);
-        REQUIRE(o.post_sales_form(o.author, path + "/arrived",
+        REQUIRE(o.post_sales_form(o.author, path + "/mark-paid",
                     {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                         {"amount", "1500"}}) == 303);
         return path;
@@ -329,8 +329,8 @@ TEST_CASE(
     const auto path = "/orders/" + base::to_string(order);
     const seller_fixture::fields arrived{{"once", seller_fixture::new_id()},
         {"payment", base::to_string(payment.payment_id)}, {"amount", "1500"}};
-    CHECK(o.post_sales_form(o.egor, path + "/arrived", arrived) == 404);
-    CHECK(o.post_sales_form(o.author, path + "/arrived", arrived) == 303);
+    CHECK(o.post_sales_form(o.egor, path + "/mark-paid", arrived) == 404);
+    CHECK(o.post_sales_form(o.author, path + "/mark-paid", arrived) == 303);
     CHECK(o.query_order_state(order) == "paid");
     CHECK(page_has(o.get_page(o.author, ""), "Today: 1,500"));
     CHECK(page_has(o.get_page(o.author, "/entries?account=sales&currency=RUB"), "1,500"));
@@ -360,7 +360,7 @@ TEST_CASE(
     const auto doubled = o.add_payment(too_dear, "transfer");
     o.poll_payment_once(doubled);
     const auto its_page = "/orders/" + base::to_string(too_dear);
-    CHECK(o.post_sales_form(o.author, its_page + "/arrived",
+    CHECK(o.post_sales_form(o.author, its_page + "/mark-paid",
               {{"once", seller_fixture::new_id()}, {"payment", base::to_string(doubled.payment_id)},
                   {"amount", "3000"}}) == 303);
     auto reads_russian = o.author;
@@ -457,13 +457,13 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     };
     const auto wants = [&](const std::string& how) {
         CHECK(o.post_sales_form(
-                  o.author, "/notices", {{"seller", base::to_string(o.seller)}, {"notices", how}}) == 303);
+                  o.author, "/notifications", {{"seller", base::to_string(o.seller)}, {"notices", how}}) == 303);
     };
     const auto pays = [&] {
         const auto order = o.add_order();
         const auto payment = o.add_payment(order, "transfer");
         o.poll_payment_once(payment);
-        CHECK(o.post_sales_form(o.author, "/orders/" + base::to_string(order) + "/arrived",
+        CHECK(o.post_sales_form(o.author, "/orders/" + base::to_string(order) + "/mark-paid",
                   {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                       {"amount", "1500"}}) == 303);
     };
@@ -507,12 +507,12 @@ TEST_CASE("the seller API's responses match openapi.yaml", "[seller]")
     payload["prices"] = nlohmann::json::array();
     CHECK(call("PUT", "/v1/products/{product_id}", product, 400, payload)["field"] == "prices");
     CHECK(call("GET", "/v1/products", "/v1/products", 200)["products"].size() == 2);
-    call("PUT", "/v1/codes/{code_id}", "/v1/codes/" + seller_fixture::new_id(), 200,
+    call("PUT", "/v1/promo-codes/{code_id}", "/v1/promo-codes/" + seller_fixture::new_id(), 200,
         {{"code", "spring"}, {"percent", 20}});
-    CHECK(call("PUT", "/v1/codes/{code_id}", "/v1/codes/" + seller_fixture::new_id(), 400,
+    CHECK(call("PUT", "/v1/promo-codes/{code_id}", "/v1/promo-codes/" + seller_fixture::new_id(), 400,
               {{"code", "autumn"}, {"percent", 20},
                   {"less", {{"currency", "RUB"}, {"amount", "5"}}}})["field"] == "less");
-    call("GET", "/v1/codes", "/v1/codes", 200);
+    call("GET", "/v1/promo-codes", "/v1/promo-codes", 200);
 
     const auto given = call("POST", "/v1/orders", "/v1/orders", 201,
         {{"product_id", product.substr(13)}, {"email", "egor@example.org"}});
@@ -616,7 +616,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(code(member, "750", "RUB") == 303);
     CHECK(price(member, "1400") == 422);
     CHECK(o.query_value("select amount from billing.prices") == "150000");
-    CHECK(api(member, "PUT", "/v1/codes/" + o.new_id(), R"({"code": "ALL", "percent": 100})") == 400);
+    CHECK(api(member, "PUT", "/v1/promo-codes/" + o.new_id(), R"({"code": "ALL", "percent": 100})") == 400);
     CHECK(
         api(member, "PUT", "/v1/products/" + sold,
             R"({"title": "A", "contents": [{"course_id": 5}], "prices": [{"currency": "RUB", "amount": "800"}]})") ==
@@ -624,17 +624,17 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(page_has(o.last.text, "more than 50%"));
     CHECK(code(with("large_codes"), "90", "percent") == 303);
     lacks("/codes", {"SECRET"});
-    CHECK(api(member, "GET", "/v1/codes") == 200);
+    CHECK(api(member, "GET", "/v1/promo-codes") == 200);
     CHECK(o.last.text == R"({"codes":[]})");
 
     const auto order_id = o.add_order();
     const auto order = "/orders/" + base::to_string(order_id);
     const auto payment = o.add_payment(order_id, "transfer");
     o.poll_payment_once(payment);
-    lacks(order, {"/arrived", "/admin/write"});
+    lacks(order, {"/mark-paid", "/admin/new-message"});
     CHECK(page_has(o.get_page(member, order), "/admin/students/")); // there the member sees only the orders
     const auto arrived = [&](const site::visitor& who, const std::string& amount) {
-        return o.post_sales_form(who, order + "/arrived",
+        return o.post_sales_form(who, order + "/mark-paid",
             {{"once", o.new_id()}, {"payment", base::to_string(payment.payment_id)}, {"amount", amount}});
     };
     CHECK(arrived(member, "1500") == 403);
@@ -662,7 +662,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
         CHECK(api(with("exports"), "GET", table) == 200);
     }
 
-    CHECK(o.post_sales_form(member, "/notices", {{"seller", shop}, {"notices", "each"}}) == 303);
+    CHECK(o.post_sales_form(member, "/notifications", {{"seller", shop}, {"notices", "each"}}) == 303);
     const auto notified = [&] {
         o.transact([&](db::transaction& tx) { notify_staff_of_order(tx, order_id, {}); });
         return o.query_value("select count(*) from billing.outbox where body like '%" +

@@ -15,7 +15,7 @@ std::string link_lookup_key(std::string_view secret);
 // The page on which the recipient accepts a transfer.
 inline std::string transfer_link_path(std::string_view secret)
 {
-    return "/take-ticket/" + std::string(secret);
+    return "/accept-ticket/" + std::string(secret);
 }
 
 } // namespace coursegate::box_office

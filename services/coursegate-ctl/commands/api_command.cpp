@@ -62,7 +62,7 @@ const std::vector<api_command> table{
     {"grants open USER COURSE LESSON --reason TEXT [--for-student TEXT]",
         "unlock a lesson for a user manually", "POST /v1/grants"},
     {"grants close USER COURSE LESSON --reason TEXT [--for-student TEXT]",
-        "lock a lesson until it is unlocked manually", "POST /v1/revokes"},
+        "lock a lesson until it is unlocked manually", "POST /v1/revocations"},
     {"sync USER COURSE", "sync the progress of one student now", "POST /v1/syncs"},
     {"request ID", "show the status of an asynchronous request", "GET /v1/requests/{id}"},
     {"audit-log [--person TEXT] [--what TEXT] [--target TEXT] [--course ID] [--daemon NAME] [--limit N]",

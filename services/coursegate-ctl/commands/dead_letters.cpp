@@ -83,7 +83,7 @@ nlohmann::json filter_from_options(const arguments& args)
 
 std::string queue_api_path(const std::string& queue)
 {
-    return "/v1/parked-messages/" + base::percent_encode(queue);
+    return "/v1/dead-letters/" + base::percent_encode(queue);
 }
 
 nlohmann::json fetch_dead_letters(
@@ -117,7 +117,7 @@ int list_queues(json_api& api, const std::string& queue, const nlohmann::json& w
         queues.push_back(queue);
     }
     else {
-        const auto parked = api.get("/v1/parked-messages");
+        const auto parked = api.get("/v1/dead-letters");
         for (const auto& q : parked.at("queues"))
             queues.push_back(q["queue"].get<std::string>());
     }

@@ -172,10 +172,10 @@ void create_demo_users(json_api& sandbox, json_api& gateway)
 void issue_demo_certificate(json_api& sandbox, json_api& gateway, std::size_t lessons)
 {
     const auto designs = wait_for("waiting for rewards",
-        [&] { return std::optional(gateway.get("/v1/certificate-designs")["designs"]); });
+        [&] { return std::optional(gateway.get("/v1/certificate-templates")["designs"]); });
     if (!designs.empty())
         return;
-    gateway.put(fmt::format("/v1/certificate-designs/{}", sample_template),
+    gateway.put(fmt::format("/v1/certificate-templates/{}", sample_template),
         {{"courses", {sample_course}}, {"language", "en"}, {"title", "Python Basics"},
             {"signer", "Vera Ivanova"}, {"signer_role", "Course author"}, {"is_on", true}});
     const nlohmann::json maria{{"user", first_guest + 98}, {"first_name", "Maria"}, {"last_name", "Sokolova"},

@@ -254,7 +254,7 @@ void connect_course(json_api& gateway, const std::string& course, setting_values
         if (!keys[name].empty())
             body[member] = keys[name];
     const auto path = "/v1/courses/" + base::percent_encode(course);
-    const auto tried = gateway.post(path + "/try-keys", body);
+    const auto tried = gateway.post(path + "/key-checks", body);
     std::string errors;
     for (const auto& error : tried["faults"])
         errors += "\n  " + error["sentence"].get<std::string>();

@@ -106,7 +106,7 @@ TEST_CASE("a worker leases a task, extends the lease and reports the result; ano
     w.post_report(reviewer, other, "fail", 200, {{"reason", "no access"}, {"again", false}});
     const auto one = "/v1/tasks/" + other["task_id"].get<std::string>();
     CHECK(w.call_api(w.clara, "GET", one, "/v1/tasks/{task_id}", 200)["said"] == "no access");
-    w.call_api(w.clara, "POST", one + "/send-back", "/v1/tasks/{task_id}/send-back", 200);
+    w.call_api(w.clara, "POST", one + "/retry", "/v1/tasks/{task_id}/retry", 200);
     w.call_api(w.clara, "POST", one + "/cancel", "/v1/tasks/{task_id}/cancel", 200,
         {{"reason", "the page is gone"}});
     w.call_api(w.clara, "POST", one + "/cancel", "/v1/tasks/{task_id}/cancel", 409,
@@ -260,7 +260,7 @@ TEST_CASE("a buyer's API client uses units, and sees when the next one is availa
         nlohmann::json payload{{"package_id", w.uuid_text(w.reviews.package_id)},
             {"address", "github.com/anna/homework"}, {"fields", {{"Group", "B2"}}}};
         payload.update(more);
-        return w.call_api(who, "POST", "/v1/me/units", "/v1/me/units", status, payload);
+        return w.call_api(who, "POST", "/v1/me/submissions", "/v1/me/submissions", status, payload);
     };
     const auto nothing = nlohmann::json::object();
     CHECK(use({{"address", "example.org"}}, 400)["field"] == "address");
@@ -269,5 +269,5 @@ TEST_CASE("a buyer's API client uses units, and sees when the next one is availa
     CHECK(w.call_api(who, "GET", "/v1/me/packages", "/v1/me/packages", 200)["packages"][0]["left"] == 1);
     use(nothing, 201);
     CHECK(use(nothing, 409)["next_at"].is_string());
-    CHECK(w.call_api(who, "GET", "/v1/me/units", "/v1/me/units", 200)["tasks"].size() == 2);
+    CHECK(w.call_api(who, "GET", "/v1/me/submissions", "/v1/me/submissions", 200)["tasks"].size() == 2);
 }

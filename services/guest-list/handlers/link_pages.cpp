@@ -173,7 +173,7 @@ async::task<http::response> email_invitation_page(
         data["to_send"] = share_message_json(ctx, tr, to, card);
         if (ctx.can_send_email)
             data["letter"] = {
-                {email_status, true}, {"action", "/admin/guest-letters/" + base::to_string(to.id)}};
+                {email_status, true}, {"action", "/admin/guest-emails/" + base::to_string(to.id)}};
     }
     co_return render_staff_page(ctx, who, "email_invitation", data);
 }

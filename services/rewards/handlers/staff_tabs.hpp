@@ -13,7 +13,7 @@ namespace coursegate::rewards {
 inline std::string certificates_tab_path(const site::visitor& who)
 {
     return site::rights_of(who, site::right::students).is_staff() ? "/admin/rewards"
-                                                                  : "/admin/rewards/designs";
+                                                                  : "/admin/rewards/templates";
 }
 
 // The value of `tab`. `chosen` is "certificates", "exams" or "places". Tabs that the visitor can't open are excluded.

@@ -17,8 +17,8 @@ struct certificate_admin_fixture : school
 {
     using page_response = testkit::fake_gateway::test_response;
     const std::string id = base::to_string(base::new_uuid());
-    const std::string page = "/admin/rewards/designs/" + id;
-    const std::string api = "/v1/certificate-designs/" + id;
+    const std::string page = "/admin/rewards/templates/" + id;
+    const std::string api = "/v1/certificate-templates/" + id;
     const testkit::openapi api_spec{"services/rewards/openapi.yaml"};
 
     page_response submit_design_form(const site::visitor& who, std::map<std::string, std::string> entered)
@@ -58,7 +58,7 @@ TEST_CASE(
     s.finish_course(s.add_student("Anna", "Petrova"));
     s.finish_course(s.add_student("", ""));
     s.add_student("Maximiliane", "Hohenzollern-Sigmaringen");
-    const auto fresh = s.gateway.get(s.clara, "/admin/rewards/new-design").text;
+    const auto fresh = s.gateway.get(s.clara, "/admin/rewards/new-template").text;
     CHECK_THAT(fresh, Contains("Enabling it issues 1 certificate now.") && Contains("no name provided: 1") &&
                           Contains("Maximiliane Hohenzollern-Sigmaringen") &&
                           Contains("has successfully completed"));
@@ -101,15 +101,15 @@ TEST_CASE(
     s.call_api(s.clara, "DELETE", s.api, 409);
     s.sql("update learning.stepik_lessons set gradable_steps = 0 where course_id = 6");
     CHECK_THAT(
-        s.gateway.get(s.clara, "/admin/rewards/new-design").text, Contains("“Course 6” cannot be completed"));
+        s.gateway.get(s.clara, "/admin/rewards/new-template").text, Contains("“Course 6” cannot be completed"));
 
-    const auto other = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
+    const auto other = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     CHECK(s.call_api(s.clara, "PUT", other, 200,
               R"({"courses": [5], "is_on": true, "dry_run": true})")["forecast"]["at_once"] == 2);
     s.call_api(s.clara, "GET", other, 404);
     s.call_api(s.clara, "PUT", other, 200, R"({"courses": [5]})");
     s.call_api(s.clara, "DELETE", other, 204);
-    CHECK(s.call_api(s.clara, "GET", "/v1/certificate-designs", 200)["designs"].size() == 1);
+    CHECK(s.call_api(s.clara, "GET", "/v1/certificate-templates", 200)["designs"].size() == 1);
     for (int n = 1; n < 20; ++n)
         s.add_design("is_on = false");
     CHECK(s.call_api(s.clara, "PUT", other, 409, R"({"courses": [5]})")["error"] == "limit_reached");
@@ -153,7 +153,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     for (const auto& path : {std::string("/admin/rewards"), std::string("/admin/rewards/csv"), page, s.page,
              std::string("/v1/certificates"), api})
         CHECK_THAT(s.gateway.get(rival, path).text, !Contains("Geheim"));
-    s.call_api(rival, "POST", api + "/withdraw", 404, R"({"reason": "x"})");
+    s.call_api(rival, "POST", api + "/revoke", 404, R"({"reason": "x"})");
     s.call_api(rival, "PUT", s.api, 409, R"({"courses": [6]})");
     s.call_api(rival, "PUT", s.api, 409, R"({"courses": [5, 6]})");
     // A price needs the `sales` permission. A certificate that is sold without a product is an error on its page.
@@ -168,7 +168,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     s.call_api(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_sold": false})");
     rival.teams.clear();
     s.call_api(rival, "PUT", s.api, 404, R"({"courses": [6]})");
-    const auto own = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
+    const auto own = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     s.call_api(rival, "PUT", own, 404, R"({"courses": [5, 6], "dry_run": true})");
     s.sql(
         "insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
@@ -178,7 +178,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
           "exam_id");
     // A design with the id of Clara's exam would let the rival sell its attempts.
     s.sql("update rewards.exams set exam_id = gen_random_uuid()");
-    s.call_api(rival, "PUT", "/v1/certificate-designs/" + s.query_value("select exam_id from rewards.exams"),
+    s.call_api(rival, "PUT", "/v1/certificate-templates/" + s.query_value("select exam_id from rewards.exams"),
         409, R"({"courses": [6], "is_sold": true})");
     auto support = school::anonymous_visitor();
     support.user_id = base::new_uuid();
@@ -189,7 +189,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     CHECK(s.gateway.post(s.clara, page + "/name", {{"name", "<b>"}}).status == 422);
     for (int again = 0; again < 2; ++again)
         CHECK(s.call_api(s.clara, "PUT", api + "/name", 200, R"({"name": "Anna Offen"})")["version"] == 2);
-    CHECK(s.gateway.post(s.clara, page + "/withdraw", {{"reason", "Copied"}}).status == 303);
+    CHECK(s.gateway.post(s.clara, page + "/revoke", {{"reason", "Copied"}}).status == 303);
     CHECK_THAT(s.gateway.get(s.clara, page).text, Contains("Copied") && Contains("/restore"));
     CHECK_THAT(list("?show=withdrawn"), Contains("Anna Offen"));
     CHECK(s.call_api(s.clara, "POST", api + "/restore", 200)["state"] == "issued");

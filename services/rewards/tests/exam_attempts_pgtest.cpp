@@ -50,7 +50,7 @@ public:
     // Returns the attempt's path.
     std::string begin_attempt(const site::visitor& who)
     {
-        return "/sittings/" + call_api(who, "POST", page + "/sittings").at("sitting_id").get<std::string>();
+        return "/attempts/" + call_api(who, "POST", page + "/attempts").at("sitting_id").get<std::string>();
     }
     nlohmann::json send_answer(
         const site::visitor& who, const std::string& attempt, int nth, const char* text, int version = 1)
@@ -95,11 +95,11 @@ TEST_CASE("a student is asked about an unclear number while there is time", "[me
     CHECK(h.send_answer(h.anna, attempt, 0, "10 000")["clarification"] == "");
     CHECK(h.send_answer(h.anna, attempt, 1, "10,000")["clarification"] ==
           "Does “10,000” mean 10000 or 10? Enter one of these.");
-    CHECK(h.gateway.post(h.anna, attempt + "/hand-in", {}).headers.get("Location") == h.page + "#question-2");
+    CHECK(h.gateway.post(h.anna, attempt + "/submit", {}).headers.get("Location") == h.page + "#question-2");
     CHECK(h.page_contains(h.anna, "mean 10000 or 10?"));
-    CHECK(h.call_api(h.anna, "POST", attempt + "/hand-in")["field"] == "answers/1");
+    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["field"] == "answers/1");
     h.set_time_left("-1");
-    CHECK(h.call_api(h.anna, "POST", attempt + "/hand-in")["right_count"] == 2);
+    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["right_count"] == 2);
 }
 
 TEST_CASE("a question's settings reach the student and the grading", "[meaning]")
@@ -118,7 +118,7 @@ TEST_CASE("a question's settings reach the student and the grading", "[meaning]"
     h.send_answer(h.anna, attempt, is_text_first ? 0 : 1, "abc");
     h.call_api(h.anna, "PUT", attempt + (is_text_first ? "/answers/1" : "/answers/0"),
         R"({"version": 1, "picked": [1]})");
-    CHECK(h.call_api(h.anna, "POST", attempt + "/hand-in")["right_count"] == 1);
+    CHECK(h.call_api(h.anna, "POST", attempt + "/submit")["right_count"] == 1);
     CHECK(h.query_value("select given::text from rewards.answers where is_right") == "[1]");
 }
 
@@ -127,7 +127,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     attempt_fixture h;
     const auto& anna = h.anna;
     const auto boris = h.add_student("Boris");
-    CHECK(h.call_api(boris, "POST", h.page + "/sittings")["error"] == "courses_unfinished");
+    CHECK(h.call_api(boris, "POST", h.page + "/attempts")["error"] == "courses_unfinished");
     CHECK(h.call_api(boris, "GET", "/exams")["exams"].empty());
     CHECK(h.call_api(anna, "GET", "/exams")["exams"].size() == 1);
 
@@ -146,11 +146,11 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.call_api(anna, "PUT", first + "/answers/1", R"({"version": 1, "picked": [0]})")["field"] ==
           "picked");
     CHECK(h.send_answer(boris, first, 1, "x")["status"] == 404);
-    CHECK(h.call_api(boris, "POST", first + "/hand-in")["status"] == 404);
+    CHECK(h.call_api(boris, "POST", first + "/submit")["status"] == 404);
     h.send_answer(anna, first, 1, "Sesame");
     h.sql(R"(update rewards.questions set options = '[{"text": "barley", "is_right": true}]')");
-    CHECK(h.call_api(anna, "POST", first + "/hand-in")["right_count"] == 1); // as the questions were drawn
-    CHECK(h.call_api(anna, "POST", first + "/hand-in")["is_passed"] == false);
+    CHECK(h.call_api(anna, "POST", first + "/submit")["right_count"] == 1); // as the questions were drawn
+    CHECK(h.call_api(anna, "POST", first + "/submit")["is_passed"] == false);
     CHECK(h.count_events("exam_finished") == 1);
     CHECK(h.send_answer(anna, first, 0, "sesame", 8)["error"] == "sitting_over");
     CHECK_FALSE(h.page_contains(anna, "Word"));
@@ -185,7 +185,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     h.send_answer(anna, second, 0, "barley");
     h.send_answer(anna, second, 1, "barley");
     CHECK(h.query_number("select count(*) from rewards.certificates where state = 'issued'") == 0);
-    h.gateway.post(anna, second + "/hand-in", {});
+    h.gateway.post(anna, second + "/submit", {});
     h.run_issuance_worker();
     CHECK(h.query_number("select count(*) from rewards.certificates where state = 'issued'") == 1);
     CHECK(h.start_blocker(anna) == "passed");
@@ -196,7 +196,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     support.roles = {"support"};
     CHECK(h.start_blocker(support) == "hidden");
     for (int trial = 0; trial < 2; ++trial)
-        CHECK(h.call_api(h.clara, "POST", h.begin_attempt(h.clara) + "/hand-in")["is_trial"] == true);
+        CHECK(h.call_api(h.clara, "POST", h.begin_attempt(h.clara) + "/submit")["is_trial"] == true);
     CHECK(h.page_contains(h.clara, "Word 2"));
     CHECK(h.count_events("exam_finished") == 2);
     CHECK(h.query_number("select count(*) from rewards.sittings where is_trial") == 1);
@@ -265,7 +265,7 @@ TEST_CASE("a failed attempt names the lessons to review, and an open one does no
     for (int nth = 0; nth < 4; ++nth)
         h.send_answer(h.anna, attempt, nth, "sesame");
     CHECK(review() == "[]");
-    h.call_api(h.anna, "POST", attempt + "/hand-in");
+    h.call_api(h.anna, "POST", attempt + "/submit");
     CHECK(review() == R"([{"lesson_id":53,"title":"Lesson 3"}])");
     CHECK(h.page_contains(h.anna, R"(href="/lessons/53?course=5">Lesson 3<)"));
     for (const auto* hidden : {"Lesson 1", "Grain", "barley"})
@@ -288,7 +288,7 @@ TEST_CASE("the home page offers an exam only while it can be taken", "[library]"
     CHECK(offers() == 1);
     const auto first = h.begin_attempt(h.anna);
     CHECK(offers() == 1);
-    h.call_api(h.anna, "POST", first + "/hand-in");
+    h.call_api(h.anna, "POST", first + "/submit");
     const auto order = h.add_paid_order(h.anna, h.exam_id);
     CHECK(offers() == 0);
     h.sql("update rewards.exams set pause_minutes = 0");

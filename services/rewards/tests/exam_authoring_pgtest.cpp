@@ -55,7 +55,7 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     CHECK(dry["questions"][1]["line"] == 3);
     CHECK(s.call_api("GET", s.api)["question_count"] == 0);
     const json design{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_on", true}};
-    const auto design_api = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
+    const auto design_api = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
     CHECK(s.call_api("PUT", design_api, design)["field"] == "exam_id");
 
     const auto question =
@@ -84,8 +84,8 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
         CHECK(s.gateway.get(helper, path).status == 404);
     }
     CHECK(s.gateway.call(rival, "DELETE", question).status == 404);
-    CHECK(s.gateway.get(helper, s.page + "/takers").status == 200);
-    CHECK(s.gateway.get(testkit::team_member(s, 5, {"course"}), s.page + "/takers").status == 404);
+    CHECK(s.gateway.get(helper, s.page + "/participants").status == 200);
+    CHECK(s.gateway.get(testkit::team_member(s, 5, {"course"}), s.page + "/participants").status == 404);
 
     s.add_design("exam_id = '" + s.id + "'");
     CHECK(s.call_api("DELETE", other).empty());
@@ -129,18 +129,18 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
         {{"kind", "one"}, {"text", "mended"}, {"options", fixed["options"]}});
     CHECK_THAT(verdicts(), Catch::EndsWith("mended 0/0 too_few; "));
 
-    const auto takers = s.call_api("GET", s.api + "/takers?q=failing")["takers"];
+    const auto takers = s.call_api("GET", s.api + "/participants?q=failing")["takers"];
     REQUIRE(takers.size() == 1);
     CHECK(takers[0]["best_percent"] == 100);
     CHECK(takers[0]["tries_left"] == 1);
-    const auto tries = "/takers/" + base::to_string(anna.user_id) + "/tries";
+    const auto tries = "/participants/" + base::to_string(anna.user_id) + "/extra-attempts";
     const auto once = base::to_string(base::new_uuid());
     for (int click = 0; click < 2; ++click)
         CHECK(s.gateway.post(s.clara, s.page + tries, {{"once", once}}).status == 303);
     CHECK(s.call_api("POST", s.api + tries)["tries_left"] == 3);
     CHECK(s.count_events("notification_requested") == 2);
-    CHECK(s.call_api("POST", s.api + "/takers/" + base::to_string(s.add_student().user_id) +
-                                 "/tries")["error"] == "not_found");
+    CHECK(s.call_api("POST", s.api + "/participants/" + base::to_string(s.add_student().user_id) +
+                                 "/extra-attempts")["error"] == "not_found");
     const auto heir = s.add_student();
     s.transact([&](db::transaction& tx) { merge_accounts(tx, anna.user_id, heir.user_id); });
     CHECK(s.query_number(

@@ -40,7 +40,7 @@ public:
     }
     nlohmann::json ranks_of(const site::visitor& who)
     {
-        return nlohmann::json::parse(gateway.get(who, "/v1/me/places").text)["places"];
+        return nlohmann::json::parse(gateway.get(who, "/v1/me/leaderboards").text)["places"];
     }
 };
 
@@ -119,11 +119,11 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
         all[12].stepik_user_id));
     s.refresh_scores();
     CHECK(s.ranks_of(me).empty());
-    CHECK(s.gateway.post(me, "/place/5", {{"hidden", "yes"}}).status == 404);
-    CHECK(s.gateway.post(s.clara, "/admin/rewards/places/6", {{"on", "yes"}}).status == 404);
-    CHECK(s.gateway.post(s.clara, "/admin/rewards/places/5", {{"on", "1"}}).status == 400);
+    CHECK(s.gateway.post(me, "/leaderboard/5", {{"hidden", "yes"}}).status == 404);
+    CHECK(s.gateway.post(s.clara, "/admin/rewards/leaderboards/6", {{"on", "yes"}}).status == 404);
+    CHECK(s.gateway.post(s.clara, "/admin/rewards/leaderboards/5", {{"on", "1"}}).status == 400);
     for (int again = 0; again < 2; ++again)
-        CHECK(s.gateway.post(s.clara, "/admin/rewards/places/5", {{"on", "yes"}}).status == 303);
+        CHECK(s.gateway.post(s.clara, "/admin/rewards/leaderboards/5", {{"on", "yes"}}).status == 303);
     CHECK(s.count_events("audit_entry_created") == 1);
     CHECK(s.ranks_of(me)[0]["points"] == 10); // also while the cache is empty
     s.refresh_scores();
@@ -131,7 +131,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(s.ranks_of(s.clara).empty());
     CHECK(s.ranks_of(all[12]).empty());
     CHECK(s.query_number("select count(*) from accounts.v_library_items where kind = 'leaderboard'") == 13);
-    CHECK_THAT(s.gateway.get(s.clara, "/admin/rewards/places").text,
+    CHECK_THAT(s.gateway.get(s.clara, "/admin/rewards/leaderboards").text,
         Catch::Contains("13 students ranked this month"));
     const auto around = s.ranks_of(me)[0]["around"];
     REQUIRE(around.size() == 11);
@@ -147,7 +147,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
         s.ranks_of(all[13])[0]["around"][0] == nlohmann::json{{"place", 1}, {"points", 60}, {"is_me", true}});
     CHECK(s.ranks_of(me)[0]["place"] == 8);
 
-    CHECK(s.gateway.call(all[13], "PUT", "/v1/me/places/5", R"({"is_hidden": true})").status == 200);
+    CHECK(s.gateway.call(all[13], "PUT", "/v1/me/leaderboards/5", R"({"is_hidden": true})").status == 200);
     CHECK(s.ranks_of(me)[0]["place"] == 7);
     for (const auto& who : all)
         CHECK(s.ranks_of(who).dump().find(R"("points":60})") == std::string::npos);
@@ -170,7 +170,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(mine["place"].is_null());
     CHECK(mine["medals"] == nlohmann::json{"Module 1"});
 
-    CHECK(s.gateway.call(s.clara, "PUT", "/v1/places/5", R"({"is_on": false})").status == 200);
+    CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5", R"({"is_on": false})").status == 200);
     CHECK(s.query_number("select count(*) from rewards.standings") == 0);
 }
 

@@ -71,7 +71,7 @@ async::task<link_options> fetch_link_options(
 async::task<code_email_status> send_verification_code(gateway_client& gateway, const telegram_user& who,
     const std::string& email, const std::string& language, std::string key)
 {
-    auto call = build_post_request("/v1/telegram-links/letters", who, std::move(key));
+    auto call = build_post_request("/v1/telegram-links/emails", who, std::move(key));
     call.body["email"] = email;
     call.body["language"] = language;
     const auto a = co_await gateway.call(std::move(call));

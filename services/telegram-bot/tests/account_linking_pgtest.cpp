@@ -54,7 +54,7 @@ struct chat_fixture : testkit::database
     {
         std::vector<http::route> out;
         for (const auto* path :
-            {"/v1/telegram-links", "/v1/telegram-links/letters", "/v1/telegram-links/pages"})
+            {"/v1/telegram-links", "/v1/telegram-links/emails", "/v1/telegram-links/pages"})
             out.push_back({"POST", path, [this](http::request& r) -> async::task<http::response> {
                                requests.push_back(r);
                                const auto found = responses.find(r.path);
@@ -169,13 +169,13 @@ TEST_CASE("the bot asks for an email address and then its verification code, in 
 
     CHECK(contains(c.run_handler(handle_linking_input, c.text_update("anna", "link.email")).html,
         "The email address must contain an @"));
-    c.responses["/v1/telegram-links/letters"] = http::response::json(202, {{"expires_at", "x"}});
+    c.responses["/v1/telegram-links/emails"] = http::response::json(202, {{"expires_at", "x"}});
     const auto sent =
         c.run_handler(handle_linking_input, c.text_update("a&b@example.org\u00A0", "link.email", "uk"));
     CHECK(contains(sent.html, "a&amp;b@example.org"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("language") == "uk");
     CHECK(button_values(sent) == list{"link_email", "link"});
-    c.stub_error("/v1/telegram-links/letters", 429, "too_many_requests");
+    c.stub_error("/v1/telegram-links/emails", 429, "too_many_requests");
     CHECK(contains(c.run_handler(handle_linking_input, c.text_update("a@example.org", "link.email")).html,
         "in an hour"));
 

@@ -26,7 +26,7 @@ void stub_responses(staff_fixture& w)
              "since": "2026-01-02T03:04:05Z", "next_try_at": null},
             {"course_id": 6, "provider_reason": "", "for_person": false, "grants": 1, "people": 1,
              "since": "2026-01-02T03:04:05Z", "next_try_at": "2026-01-02T04:04:05Z"}]})");
-    w.responses["GET /v1/parked-messages"] =
+    w.responses["GET /v1/dead-letters"] =
         nlohmann::json::parse(R"({"queues": [{"queue": "boomstream-grant.passes", "parked": 2}]})");
     const auto student = nlohmann::json::parse(R"({"id": ")" + anna + R"(", "email": "anna@example.org",
         "first_name": "Anna", "last_name": "<K>", "stepik_user_id": 900, "telegram_id": null, "role": "student",

@@ -96,7 +96,7 @@ TEST_CASE("an access code works until its owner adds another sign-in method, whi
         s.g.call("POST", "/v1/users", R"({"email": "anna@example.org", "locale": "en"})").at("/boom_code");
     auto b = s.new_browser();
     const auto in = b.sign_in("anna@example.org", code, "/dashboard?course=5");
-    CHECK(in.header("Location") == "/profile/way-in?next=%2Fdashboard%3Fcourse%3D5");
+    CHECK(in.header("Location") == "/profile/sign-in-methods?next=%2Fdashboard%3Fcourse%3D5");
     const auto page = b.get(in.header("Location"));
     for (const auto* offered : {"/profile/identities/stepik/link", "/profile/identities/google/link",
              "/profile/identities/telegram/link", "/profile/password", "href=\"/dashboard?course=5\""})
@@ -106,7 +106,7 @@ TEST_CASE("an access code works until its owner adds another sign-in method, whi
 
     s.stubs.people["anna"] = {{"sub", "g-anna"}};
     REQUIRE(s.link("google", b, "anna").status == 303);
-    CHECK(b.get("/profile/way-in?next=%2Fme").header("Location") == "/me");
+    CHECK(b.get("/profile/sign-in-methods?next=%2Fme").header("Location") == "/me");
     auto late = s.new_browser();
     const auto ended = late.sign_in("anna@example.org", code);
     CHECK(ended.status == 422);
@@ -205,7 +205,7 @@ TEST_CASE("an access code works only for accounts without another verified sign-
         const bool has_other = kind == "google" || kind == "stepik" || kind == "telegram";
         CHECK(done.status == (has_other ? 422 : 303));
         if (!has_other)
-            CHECK(done.header("Location").starts_with("/profile/way-in"));
+            CHECK(done.header("Location").starts_with("/profile/sign-in-methods"));
     }
     s.stubs.people["1"] = {{"sub", "g-1"}};
     for (const auto n : {71, 72, 74})

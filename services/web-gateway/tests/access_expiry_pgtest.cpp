@@ -57,7 +57,7 @@ TEST_CASE("after access expires, every page shows the date and nothing can be wa
         CHECK(explain_access(c, lesson).at("/stage") == "access_ended");
     }
     CHECK(explain_access(c, 501).at("/open") == "false");
-    CHECK(c.g.call("GET", "/v1/courses/5/numbers").pluck("/lessons", "opened") ==
+    CHECK(c.g.call("GET", "/v1/courses/5/analytics").pluck("/lessons", "opened") ==
           std::vector<std::string>{"0", "0", "0", "0"});
     publish_expired(c.g);
     publish_expired(c.g);
@@ -226,7 +226,7 @@ TEST_CASE("the calendar has each expiry on its last day, for those who see its c
     const auto page = clara.get("/admin/calendar");
     CHECK(days_in(page, "<h2 id=\"day-", 10) == "2060-12-31 2062-12-31 2080-03-01 2089-12-31 ");
     CHECK(page.contains("Access expires (bought)</strong>: 2 students"));
-    CHECK((page.contains("31 December 2089") && page.contains("/admin/write?student=" + c.anna) &&
+    CHECK((page.contains("31 December 2089") && page.contains("/admin/new-message?student=" + c.anna) &&
            !page.contains("hidden@")));
     CHECK(days_in(clara.get("/admin/calendar?from=2080-03-01"), "<h2 id=\"day-", 10) ==
           "2080-03-01 2089-12-31 ");
@@ -296,7 +296,7 @@ TEST_CASE("an unenrolled student keeps unlocked lessons, sees that no new ones u
     CHECK(has(lesson_html(page, 502), "no new ones will unlock."));
     CHECK(has(lesson_html(page, 504), "href=\"https://stepik.org/course/5\""));
     CHECK(page.contains("You are not enrolled in this course on Stepik."));
-    const auto numbers = c.g.call("GET", "/v1/courses/5/numbers");
+    const auto numbers = c.g.call("GET", "/v1/courses/5/analytics");
     CHECK(numbers.at("/enrolled") == "0");
     CHECK(numbers.pluck("/lessons", "opened") == std::vector<std::string>{"0", "0", "0", "0"});
     CHECK(numbers.pluck("/lessons", "passed") == std::vector<std::string>{"0", "0", "0", "0"});

@@ -238,22 +238,22 @@ TEST_CASE("today's unlock latency is shown in percentiles and by hour, to author
     CHECK(page.contains("<strong>99 s</strong>"));
     CHECK(page.contains("<strong>100 videos</strong>"));
     CHECK(page.contains("<td class=\"number\">50 s</td><td class=\"number\">95 s</td>"));
-    const auto today = s.support.get("/admin/numbers?course=5&days=1");
+    const auto today = s.support.get("/admin/analytics?course=5&days=1");
     CHECK(today.contains("<span>Median unlock time</span> <strong>50 s</strong>"));
     CHECK(today.contains("<span>95th percentile</span> <strong>95 s</strong>"));
-    CHECK(s.support.get("/admin/numbers?course=5")
+    CHECK(s.support.get("/admin/analytics?course=5")
             .contains("<strong>51 s</strong> <span class=\"facts\">Previous period: 20 min</span>"));
-    CHECK(s.support.get("/admin/numbers?course=5&days=365").contains("<strong>102 videos</strong>"));
-    CHECK(s.support.get("/admin/numbers?course=5&days=2").status == 400);
-    const auto times = s.g.call("GET", "/v1/grants/times?course=5");
+    CHECK(s.support.get("/admin/analytics?course=5&days=365").contains("<strong>102 videos</strong>"));
+    CHECK(s.support.get("/admin/analytics?course=5&days=2").status == 400);
+    const auto times = s.g.call("GET", "/v1/grants/latency?course=5");
     CHECK(times.at("/today/count") == "100");
     CHECK(times.at("/today/p95").starts_with("95"));
     CHECK(times.size("/hours") == 1);
     CHECK_FALSE(s.author.get("/admin/grants").contains("95th percentile"));
-    CHECK(s.author.get("/admin/trouble").contains("1 video. Median unlock time: 8 min."));
-    CHECK(s.author.get("/admin/numbers?days=1").contains("<strong>8 min</strong>"));
+    CHECK(s.author.get("/admin/problems").contains("1 video. Median unlock time: 8 min."));
+    CHECK(s.author.get("/admin/analytics?days=1").contains("<strong>8 min</strong>"));
     s.g.sql("update fixture.v_grants set lane = 'backfill' where course_id = 6");
-    CHECK(s.author.get("/admin/trouble")
+    CHECK(s.author.get("/admin/problems")
             .contains("No videos have been unlocked yet for lessons passed today."));
 }
 
@@ -417,7 +417,7 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
         now(), false), (6, 901, now(), now() - interval '8 days', now(), now(), false);
     insert into fixture.v_lesson_state values (5, 901, 501, true, 3, 3, '{}', now(), now(), now(), false))");
     s.sign_in();
-    const auto page = s.support.get("/admin/numbers?course=5");
+    const auto page = s.support.get("/admin/analytics?course=5");
     REQUIRE(page.status == 200);
     CHECK(page.contains("show=enrolled\">2 enrolled</a>"));
     CHECK(page.contains("show=active\">1 active in the last 7 days</a>"));
@@ -442,11 +442,11 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     }
     CHECK(s.g.query_value("select plays from accounts.watched where user_id = '" + s.anna + "'") == "2");
     CHECK(s.b.get("/profile/data").contains("\"plays\": 2"));
-    const auto after = s.support.get("/admin/numbers?course=5");
+    const auto after = s.support.get("/admin/analytics?course=5");
     CHECK_FALSE(after.contains("unlocked for 2 people, no views"));
     CHECK(after.contains("unlocked for 1 person, no views")); // 502
 
-    const auto numbers = s.g.call("GET", "/v1/courses/5/numbers");
+    const auto numbers = s.g.call("GET", "/v1/courses/5/analytics");
     REQUIRE(numbers.status == 200);
     CHECK(numbers.at("/enrolled") == "2");
     CHECK(numbers.at("/active") == "1");
@@ -458,7 +458,7 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     CHECK(numbers.at("/days/29/day") == today);
     CHECK(numbers.at("/days/29/grants") == "2");
     CHECK(numbers.at("/days/27/grants") == "1");
-    CHECK(s.g.call("GET", "/v1/courses/7/numbers").error_summary() == "404 course_not_found course_id");
+    CHECK(s.g.call("GET", "/v1/courses/7/analytics").error_summary() == "404 course_not_found course_id");
 
     // The views of an unenrolled student are not counted.
     REQUIRE(s.b.post("/profile/delete", {{"csrf", s.b.csrf()}, {"email", "anna@example.org"}}).status == 200);
@@ -476,7 +476,7 @@ TEST_CASE("analytics name the three lessons at which most students stop, and com
     insert into fixture.v_lesson_state select 5, 1000 + n, 501, true, 3, 3, '{}', now(), now(), now(), false from generate_series(5, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 502, true, 5, 5, '{}', now(), now(), now(), false from generate_series(11, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 504, true, 2, 2, '{}', now(), now(), now(), false from generate_series(18, 20) n)");
-    const auto page = s.support.get("/admin/numbers?course=5");
+    const auto page = s.support.get("/admin/analytics?course=5");
     const auto place_of = [&](const std::string& lesson, const std::string& figures) {
         return page.text.find("audience=stopped_at:" + lesson + "&amp;course=5\">Stopped here: " + figures);
     };
@@ -495,12 +495,12 @@ TEST_CASE("analytics name the three lessons at which most students stop, and com
     // Only those who have an account can be messaged, and support staff message nobody.
     CHECK(page.contains("cannot be messaged: 7."));
     s.g.sql("update accounts.users set stepik_user_id = 1011 where id = '" + s.anna + "'");
-    CHECK_FALSE(s.support.get("/admin/numbers?course=5").contains("/admin/write"));
+    CHECK_FALSE(s.support.get("/admin/analytics?course=5").contains("/admin/new-message"));
     s.g.sql(
         "insert into accounts.user_roles (user_id, role, course_id) select user_id, role, 5 from accounts.user_roles"
         " where role = 'author' and course_id = 6");
-    CHECK(s.author.get("/admin/numbers?course=5")
-            .contains("/admin/write?audience=stopped_at:504&amp;course=5\">Message (1)"));
+    CHECK(s.author.get("/admin/analytics?course=5")
+            .contains("/admin/new-message?audience=stopped_at:504&amp;course=5\">Message (1)"));
 }
 
 TEST_CASE("analytics list the students behind a figure, and CSV exports are safe from formula injection")
@@ -512,7 +512,7 @@ TEST_CASE("analytics list the students behind a figure, and CSV exports are safe
     from generate_series(0, 119) n;update accounts.users set first_name = '=HYPERLINK("x")'
     where stepik_user_id = 901;
     update fixture.v_structure set lesson_title = '@Hello, world' where lesson_id = 501)");
-    const auto first = s.support.get("/admin/numbers/students?course=5&show=enrolled");
+    const auto first = s.support.get("/admin/analytics/students?course=5&show=enrolled");
     CHECK(first.contains("<td>900</td>"));
     CHECK(first.contains("anna@example.org"));
     CHECK(first.contains("no account"));
@@ -521,15 +521,15 @@ TEST_CASE("analytics list the students behind a figure, and CSV exports are safe
     CHECK(second.contains("<td>1000</td>"));
     CHECK(second.contains("<td>1019</td>"));
     CHECK(href_by_link_text(second, "Next page").empty());
-    const auto active = s.support.get("/admin/numbers/students?course=5&show=active");
+    const auto active = s.support.get("/admin/analytics/students?course=5&show=active");
     CHECK(active.contains("<td>906</td>"));
     CHECK_FALSE(active.contains("<td>907</td>"));
-    const auto passed = s.support.get("/admin/numbers/students?course=5&show=passed&lesson=501");
+    const auto passed = s.support.get("/admin/analytics/students?course=5&show=passed&lesson=501");
     CHECK(passed.contains("Passed “@Hello, world”"));
     CHECK(passed.contains("<td>900</td>"));
     CHECK_FALSE(passed.contains("<td>901</td>"));
     for (const auto* bad : {"?course=5", "?course=5&show=all", "?course=5&show=passed", "?show=enrolled"})
-        CHECK(s.support.get(std::string("/admin/numbers/students") + bad).status == 400);
+        CHECK(s.support.get(std::string("/admin/analytics/students") + bad).status == 400);
 
     const auto listed = s.g.call("GET", "/v1/courses/5/students?limit=100");
     CHECK(listed.at("/students/0/email") == "anna@example.org");
@@ -538,25 +538,25 @@ TEST_CASE("analytics list the students behind a figure, and CSV exports are safe
           20);
     CHECK(s.g.call("GET", "/v1/courses/5/students?show=passed&lesson=501").size("/students") == 1);
 
-    const auto csv = s.support.get("/admin/numbers/students/csv?course=5&show=enrolled");
+    const auto csv = s.support.get("/admin/analytics/students/csv?course=5&show=enrolled");
     CHECK(csv.header("Content-Type") == "text/csv; charset=utf-8");
     CHECK(csv.header("Content-Disposition") == "attachment; filename=\"course-5-enrolled.csv\"");
     CHECK(csv.text.starts_with(
         "\xef\xbb\xbfStepik ID,Email,Name,Joined,Last seen on Stepik\r\n900,anna@example.org,Anna,"));
     CHECK(csv.contains("\r\n901,boris@example.net,\"'=HYPERLINK(\"\"x\"\")\","));
     CHECK(std::count(csv.text.begin(), csv.text.end(), '\n') == 121);
-    const auto lessons = s.support.get("/admin/numbers/csv?course=5&table=lessons");
+    const auto lessons = s.support.get("/admin/analytics/csv?course=5&table=lessons");
     CHECK(lessons.contains("\r\nBasics,\"'@Hello, world\",1,0,0,\r\n"));
-    const auto days = s.support.get("/admin/numbers/csv?course=5&table=days");
+    const auto days = s.support.get("/admin/analytics/csv?course=5&table=days");
     CHECK(std::count(days.text.begin(), days.text.end(), '\n') == 31);
-    CHECK(s.support.get("/admin/numbers/csv?course=5&table=all").status == 400);
+    CHECK(s.support.get("/admin/analytics/csv?course=5&table=all").status == 400);
 
     // Clara's is course 6.
-    CHECK(s.author.get("/admin/numbers").contains("Course 6"));
-    CHECK_FALSE(s.author.get("/admin/numbers").contains("Course 5"));
-    for (const auto* page : {"/admin/numbers?course=5", "/admin/numbers/csv?course=5&table=days",
-             "/admin/numbers/students?course=5&show=active",
-             "/admin/numbers/students/csv?course=5&show=enrolled"})
+    CHECK(s.author.get("/admin/analytics").contains("Course 6"));
+    CHECK_FALSE(s.author.get("/admin/analytics").contains("Course 5"));
+    for (const auto* page : {"/admin/analytics?course=5", "/admin/analytics/csv?course=5&table=days",
+             "/admin/analytics/students?course=5&show=active",
+             "/admin/analytics/students/csv?course=5&show=enrolled"})
         CHECK(s.author.get(page).status == 404);
 }
 

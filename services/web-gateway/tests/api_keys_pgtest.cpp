@@ -193,7 +193,7 @@ TEST_CASE("each operation requires the scope that openapi.yaml names", "[with-al
                 const auto further =
                     o.call_with_key(all, method, target + wrong, method == "GET" ? "" : R"({"nothing": 1})")
                         .status;
-                const bool asks_broker = target == "/v1/parked-messages"; // and there is none here
+                const bool asks_broker = target == "/v1/dead-letters"; // and there is none here
                 CHECK(
                     (further == 200 || further == 400 || further == 404 || (asks_broker && further == 503)));
             }
@@ -217,7 +217,7 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
           std::vector<std::string>{"6"});
     CHECK(o.call_with_key(key, "GET", "/v1/courses/6").status == 200);
     CHECK(o.call_with_key(key, "GET", "/v1/courses/5").error_summary() == "404 course_not_found course_id");
-    CHECK(o.call_with_key(key, "GET", "/v1/courses/6/numbers").status == 200);
+    CHECK(o.call_with_key(key, "GET", "/v1/courses/6/analytics").status == 200);
     CHECK(o.call_with_key(key, "GET", "/v1/grants").pluck("/grants", "course_id") ==
           std::vector<std::string>{"6"});
     CHECK(
@@ -386,7 +386,7 @@ TEST_CASE("a support key has read-only access to everything")
               .error_summary() == "403 forbidden course_id");
     CHECK(o.call_with_key(key, "POST", "/v1/courses/5/audits", "{}").error_summary() ==
           "403 forbidden course_id");
-    CHECK(o.call_with_key(key, "POST", "/v1/revokes",
+    CHECK(o.call_with_key(key, "POST", "/v1/revocations",
                R"({"user": "anna@example.org", "course": 5, "lesson": 501, "reason": "x"})")
               .error_summary() == "403 forbidden course");
     CHECK(o.call_with_key(key, "POST", "/v1/syncs", R"({"user": "anna@example.org", "course": 5})")
@@ -474,7 +474,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     // What changes nothing, what needs a broker (test_first_grant.py), and what needs something to take back or an
     // account beside this one, a recording (tests/e2e/live) or Boomstream, and has tests of its own.
     const std::set<std::string> elsewhere{
-        "tryKeys", "putBackParked", "undo", "mergeUsers", "uploadRecording", "changeSubscription"};
+        "checkCourseKeys", "redriveDeadLetters", "undo", "mergeUsers", "uploadRecording", "migrateSubscription"};
     const auto replace = [](std::string text, const std::string& what, const std::string& value) {
         for (auto at = text.find(what); at != text.npos; at = text.find(what, at + value.size()))
             text.replace(at, what.size(), value);

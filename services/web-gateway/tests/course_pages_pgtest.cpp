@@ -213,7 +213,7 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     CHECK(o.g.database_snapshot() == before);
 
     o.stubs.is_down = false;
-    const auto tried = o.call_api("POST", "/v1/courses/7/try-keys",
+    const auto tried = o.call_api("POST", "/v1/courses/7/key-checks",
         R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret",
             "boomstream_api_key": "wrong-key"})");
     CHECK(tried.at("/good") == "false");
@@ -288,7 +288,7 @@ TEST_CASE("the owner of a free course connects it, and is told who will be visib
     o.sign_in_as(R"({"role": "author", "course_id": 5})");
     o.stubs.is_free = true;
     const auto try_keys = [&] {
-        return o.call_api("POST", "/v1/courses/10/try-keys",
+        return o.call_api("POST", "/v1/courses/10/key-checks",
             R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})");
     };
     CHECK(try_keys().size("/faults") == 0); // the flag is off, but Stepik responds
@@ -545,12 +545,12 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     CHECK(always.contains("boris@example.net"));
     CHECK_FALSE(always.contains("clara@example.net")); // none of the author's students
     const auto key = o.create_api_key(o.anna, {"read"});
-    const auto gains = o.call_with_key(key, "GET", "/v1/courses/5/gains?scope=course&rule=always");
+    const auto gains = o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=always");
     CHECK(gains.at("/people_count") == "3");
     CHECK(gains.at("/outsiders") == "1");
     CHECK(gains.size("/people") == 2);
     CHECK_FALSE(has(gains.text, "clara@example.net"));
-    CHECK(o.call_with_key(key, "GET", "/v1/courses/5/gains?scope=course&rule=after_days").error_summary() ==
+    CHECK(o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=after_days").error_summary() ==
           "400 missing_field days");
     CHECK(o.submit_rule_form("look", "module:51", "after_days", "2")
             .contains("1 person would get access immediately."));

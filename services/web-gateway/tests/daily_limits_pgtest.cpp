@@ -49,7 +49,7 @@ TEST_CASE("a user over the daily write quota cannot make changes, but can read a
         co_return;
     });
     const auto change = [&] {
-        return c.b.post("/profile/notices", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}});
+        return c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}});
     };
     for (int i = 1; i < write_quota::writes_between_checks; ++i)
         REQUIRE(change().status == 303);

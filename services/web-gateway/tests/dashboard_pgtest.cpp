@@ -138,7 +138,7 @@ TEST_CASE("without an enrolment, progress counts the lessons that were watched t
     CHECK(page.contains("With Stepik, you can also solve tasks and have them checked."));
     CHECK(page.contains(">Enroll on Stepik</a>"));
     CHECK(count_in_lists() == "2 of 4");
-    const auto numbers = c.g.call("GET", "/v1/courses/5/numbers");
+    const auto numbers = c.g.call("GET", "/v1/courses/5/analytics");
     CHECK(numbers.at("/students") == "1");
     CHECK(numbers.at("/enrolled") == "0");
 

@@ -28,7 +28,7 @@ struct failed_grants_fixture : classroom
 
     static std::string failures_page_url(const std::string& course, const std::string& waits)
     {
-        return "/admin/trouble/failures?course=" + course + "&for=" + waits +
+        return "/admin/problems/failures?course=" + course + "&for=" + waits +
                "&reason=user%20%3Cnot%3E%20found";
     }
 };
@@ -39,7 +39,7 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
 {
     failed_grants_fixture c;
     c.sign_in_as("support");
-    const auto page = c.b.get("/admin/trouble");
+    const auto page = c.b.get("/admin/problems");
     CHECK(page.status == 200);
     CHECK(page.contains("user &lt;not&gt; found"));
     CHECK_FALSE(page.contains("<not>"));
@@ -48,20 +48,20 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
     CHECK(page.contains("next retry"));
     CHECK(page.contains("Missing in Boomstream: 3; unexpected: 1; expiring too early: 2."));
     CHECK(page.contains("Stepik and Boomstream are responding."));
-    CHECK_FALSE(page.contains("/admin/trouble/audits")); // support is read-only
+    CHECK_FALSE(page.contains("/admin/problems/audits")); // support is read-only
     const auto people = c.b.get(failed_grants_fixture::failures_page_url("5", "person"));
     CHECK(people.contains("anna@example.org"));
     CHECK(people.contains("Tasks")); // the lesson
     CHECK_FALSE(people.contains("Loops"));
     CHECK_FALSE(people.contains("Retry all"));
-    CHECK(c.b.get("/admin/trouble/failures?course=5&for=nobody").status == 400);
+    CHECK(c.b.get("/admin/problems/failures?course=5&for=nobody").status == 400);
 
     c.g.sql(R"(
     update fixture.v_course_health set ok = false, problems = '{The token is refused.}';
     insert into fixture.v_course_health (course_id, ok, problems) select 5, false, '{The token is refused.}'
     where not exists (select 1 from fixture.v_course_health);
     update fixture.v_provider_health set ok = false, problem = 'The key is refused.')");
-    const auto bad = c.b.get("/admin/trouble");
+    const auto bad = c.b.get("/admin/problems");
     CHECK(bad.contains("Stepik: The token is refused."));
     CHECK(bad.contains("Boomstream: The key is refused."));
     CHECK(bad.contains("Progress cannot be synced from Stepik"));
@@ -83,19 +83,19 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
     CHECK_FALSE(c.b.get("/lessons/504?course=5").contains("reached the device limit"));
 
     REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "ops"})").status == 200);
-    const auto page = c.b.get("/admin/trouble");
+    const auto page = c.b.get("/admin/problems");
     CHECK(page.contains("Anna has reached the Boomstream device limit and cannot watch on a new device"));
-    const auto reported = c.call_with_key(key, "GET", "/v1/trouble");
+    const auto reported = c.call_with_key(key, "GET", "/v1/problems");
     CHECK(reported.at("/trouble/0/kind") == "devices");
     CHECK(reported.at("/trouble/0/email") == "anna@example.org");
     const auto pressed = c.b.post(
-        "/admin/trouble/devices", {{"csrf", page.hidden_field("csrf")}, {"user", c.anna}, {"course", "5"}});
-    CHECK(pressed.header("Location") == "/admin/trouble?done=devices");
+        "/admin/problems/devices", {{"csrf", page.hidden_field("csrf")}, {"user", c.anna}, {"course", "5"}});
+    CHECK(pressed.header("Location") == "/admin/problems?done=devices");
     CHECK(c.g.last_event("device_reset_requested").at("/data/user_id") == c.anna);
     CHECK_FALSE(c.g.last_event("device_reset_requested").has("/data/lesson_id"));
 
     const auto given =
-        c.call_with_key(key, "POST", "/v1/devices", R"({"user": "anna@example.org", "course": 5})");
+        c.call_with_key(key, "POST", "/v1/device-resets", R"({"user": "anna@example.org", "course": 5})");
     CHECK(given.status == 202);
     CHECK(c.call_with_key(key, "GET", given.at("/watch")).at("/state") == "pending");
     c.g.sql("insert into fixture.v_buyer_requests values ('" + given.at("/request_id") + "', '" + c.anna +
@@ -119,10 +119,10 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
         return fields{{"csrf", c.b.csrf()}, {"what", what}, {"reason", "they move"}};
     };
     CHECK(
-        c.b.post("/admin/trouble/writes", form("pause")).header("Location") == "/admin/trouble?done=writes");
+        c.b.post("/admin/problems/writes", form("pause")).header("Location") == "/admin/problems?done=writes");
     CHECK(c.g.last_audit().at("/what") == "boomstream.pause");
     CHECK(c.g.last_audit().at("/why") == "they move");
-    const auto page = c.b.get("/admin/trouble");
+    const auto page = c.b.get("/admin/problems");
     CHECK(page.contains("paused by anna@example.org ("));
     CHECK(page.contains("): they move"));
     CHECK(page.contains("3 videos are queued for unlocking. 1 other update is pending."));
@@ -135,7 +135,7 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
     CHECK(lesson.contains("unlocking"));
     CHECK(lesson.contains("due to Boomstream maintenance"));
 
-    c.b.post("/admin/trouble/writes", form("resume"));
+    c.b.post("/admin/problems/writes", form("resume"));
     CHECK(c.g.call("GET", "/v1/boomstream/writes").at("/paused") == "false");
     CHECK_FALSE(c.b.get("/lessons/502?course=5").contains("due to Boomstream maintenance"));
 }
@@ -154,16 +154,16 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     insert into fixture.v_findings values (5, 'foreign_buyers', '', 2, '', now()),
       (5, 'codes_shared', '', 7, 'Boomstream returned a different access code from the one sent.', now()))");
     c.sign_in();
-    const auto trouble = c.b.get("/admin/trouble");
+    const auto trouble = c.b.get("/admin/problems");
     CHECK(trouble.contains("still use one shared access code"));
     CHECK(trouble.contains("returned a different access code"));
     CHECK(trouble.contains("Boomstream has 2 buyers created outside Coursegate."));
-    const auto page = c.b.get("/admin/trouble/buyers?course=5");
+    const auto page = c.b.get("/admin/problems/buyers?course=5");
     CHECK(page.contains("1 of them matches an existing student."));
     CHECK(page.contains("Hello")); // what it opens
 
     const auto csrf = page.hidden_field("csrf");
-    c.b.post("/admin/trouble/buyers",
+    c.b.post("/admin/problems/buyers",
         {{"csrf", csrf}, {"course", "5"}, {"wish", "keep"}, {"what", "take"}, {"reason", "paid before"}});
     CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
     const auto event = c.g.last_event("buyer_import_requested");
@@ -171,10 +171,10 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     CHECK(event.at("/data/wish") == "keep");
 
     const auto key = c.create_api_key(c.anna, {"read", "grants"});
-    const auto list = c.call_with_key(key, "GET", "/v1/courses/5/foreign-buyers");
+    const auto list = c.call_with_key(key, "GET", "/v1/courses/5/external-buyers");
     CHECK(list.at("/count") == "2");
     CHECK(list.at("/buyers/1/user_id") == "null");
-    const std::string one = "/v1/courses/5/foreign-buyers";
+    const std::string one = "/v1/courses/5/external-buyers";
     CHECK(c.call_with_key(key, "POST", one,
                R"({"wish": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
               .error_summary() == "404 user_not_found buyer");
@@ -198,31 +198,31 @@ TEST_CASE("authorized staff retry all grants of a cause, with a reason")
     auto with_reason = form;
     with_reason.emplace_back("reason", "the account is there now");
     const auto before = c.g.database_snapshot();
-    const auto without = c.b.post("/admin/trouble/failures", form);
+    const auto without = c.b.post("/admin/problems/failures", form);
     CHECK(without.status == 400);
     CHECK(without.contains("Reason: this field is required."));
     auto of_blanks = form;
     of_blanks.emplace_back("reason", "  ");
-    CHECK(c.b.post("/admin/trouble/failures", of_blanks).contains("Reason: this field is required."));
+    CHECK(c.b.post("/admin/problems/failures", of_blanks).contains("Reason: this field is required."));
     auto of_nobody = with_reason;
     of_nobody[1].second = "77"; // no such course
-    c.b.post("/admin/trouble/failures", of_nobody);
+    c.b.post("/admin/problems/failures", of_nobody);
     CHECK(c.g.database_snapshot() == before);
 
-    const auto done = c.b.post("/admin/trouble/failures", with_reason);
-    CHECK(done.header("Location") == "/admin/trouble?done=retried");
-    CHECK(c.b.get("/admin/trouble?done=retried").contains("Retrying."));
+    const auto done = c.b.post("/admin/problems/failures", with_reason);
+    CHECK(done.header("Location") == "/admin/problems?done=retried");
+    CHECK(c.b.get("/admin/problems?done=retried").contains("Retrying."));
     CHECK(c.g.count_events("grant_requested") == 1);
     const auto event = c.g.last_event("grant_requested");
     CHECK(event.at("/data/lesson_id") == "504");
     CHECK(event.at("/data/actor") == "user/" + c.anna);
     CHECK(c.g.last_audit().at("/why") == "the account is there now");
 
-    const auto audit = c.b.post("/admin/trouble/audits",
+    const auto audit = c.b.post("/admin/problems/audits",
         {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "to be sure"}});
-    CHECK(audit.header("Location") == "/admin/trouble?done=audit");
+    CHECK(audit.header("Location") == "/admin/problems?done=audit");
     CHECK(c.g.last_event("audit_requested").at("/data/dry_run") == "true");
-    c.b.post("/admin/trouble/audits",
+    c.b.post("/admin/problems/audits",
         {{"csrf", csrf}, {"course", "5"}, {"what", "repair"}, {"reason", "mend it"}});
     CHECK(c.g.last_event("audit_requested").at("/data/dry_run") == "false");
 }
@@ -249,13 +249,13 @@ TEST_CASE("an API client lists failures by cause and retries them")
         c.call_with_key(key, "POST", "/v1/failures/retry", cause + R"(, "reason": "he is there now"})");
     CHECK(requested.pluck("/requests", "lesson_id") == std::vector<std::string>{"504"});
     CHECK(c.g.last_event("grant_requested").at("/data/request_id") == requested.at("/requests/0/request_id"));
-    CHECK(c.call_with_key(key, "GET", "/v1/parked-messages").error_summary() ==
+    CHECK(c.call_with_key(key, "GET", "/v1/dead-letters").error_summary() ==
           "503 unavailable "); // there is no broker here
 
     REQUIRE(c.g.call("DELETE", "/v1/users/" + c.anna + "/roles?role=ops").status == 200);
     REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "support"})").status == 200);
     CHECK(c.call_with_key(key, "GET", "/v1/failures").size("/failures") == 2);
-    CHECK(c.call_with_key(key, "GET", "/v1/parked-messages").error_summary() == "403 forbidden ");
+    CHECK(c.call_with_key(key, "GET", "/v1/dead-letters").error_summary() == "403 forbidden ");
     CHECK(c.call_with_key(key, "POST", "/v1/failures/retry", cause + R"(, "reason": "x"})").error_summary() ==
           "403 forbidden course");
 }
@@ -269,22 +269,22 @@ TEST_CASE("an author sees and fixes problems only in their own courses", "[with-
         200);
     c.sign_in();
     const auto csrf = c.b.csrf();
-    const auto page = c.b.get("/admin/trouble");
+    const auto page = c.b.get("/admin/problems");
     CHECK(page.contains("No action is needed."));
     CHECK_FALSE(page.contains("user &lt;not&gt; found"));
     CHECK(page.contains("Failed messages")); // those about this course; there is no broker here
     CHECK(page.contains("id=\"course-6\""));
     CHECK_FALSE(page.contains("id=\"course-5\""));
     CHECK(c.b.get(failed_grants_fixture::failures_page_url("5", "person")).status == 404);
-    CHECK(c.b.get("/admin/trouble/parked").status == 503);
+    CHECK(c.b.get("/admin/problems/dead-letters").status == 503);
     const auto before = c.g.database_snapshot();
-    CHECK(c.b.post("/admin/trouble/failures", {{"csrf", csrf}, {"course", "5"}, {"for", "person"},
+    CHECK(c.b.post("/admin/problems/failures", {{"csrf", csrf}, {"course", "5"}, {"for", "person"},
                                                   {"cause", "user <not> found"}, {"reason", "mine"}})
               .status == 404);
-    CHECK(c.b.post("/admin/trouble/audits",
+    CHECK(c.b.post("/admin/problems/audits",
                  {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "mine"}})
               .status == 404);
-    CHECK(c.b.post("/admin/trouble/parked",
+    CHECK(c.b.post("/admin/problems/dead-letters",
                  {{"csrf", csrf}, {"queue", "boomstream-grant.passes"}, {"do", "forget"}, {"reason", "mine"}})
               .status == 404);
     CHECK(c.g.database_snapshot() == before);

@@ -118,7 +118,7 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
     CHECK(c.g.query_value("select played || ' ' || (ended_at is not null) from accounts.watching") ==
           "430 true");
     CHECK(c.report_playback(next, 400, 750) == "0");
-    const auto numbers = c.g.call("GET", "/v1/courses/5/numbers");
+    const auto numbers = c.g.call("GET", "/v1/courses/5/analytics");
     CHECK(numbers.at("/lessons/0/watched") == "1");
 }
 

@@ -225,7 +225,7 @@ TEST_CASE("invitations are sent once, within the daily limit, and not to people 
     o.start_import(path);
     o.process_all();
     CHECK_FALSE(o.author.get(path).contains("Send invitations")); // no mail server
-    CHECK(o.start_import(path + "/letters").status == 404);
+    CHECK(o.start_import(path + "/emails").status == 404);
     o.g.set_up_passwords();
     CHECK(o.author.get(path).contains("Send invitations"));
     const auto mailed = [&] {
@@ -241,7 +241,7 @@ TEST_CASE("invitations are sent once, within the daily limit, and not to people 
         "';"
         "insert into accounts.refused_senders select id, 'course/5' from accounts.users where email = 'new0@example.org'");
     for (int i = 0; i < 2; ++i)
-        CHECK(o.start_import(path + "/letters").status == 303);
+        CHECK(o.start_import(path + "/emails").status == 303);
     auto emails = mailed();
     CHECK(o.author.get(path).contains("Invitations sent: 50. Queued: 2."));
     CHECK(o.g.count_rows("accounts.mail_queue where subject like 'Clara%'") == emails);
@@ -254,7 +254,7 @@ TEST_CASE("invitations are sent once, within the daily limit, and not to people 
         const auto id = o.g.query_value(
             "insert into guests.guests (guest_id, course_id, email) values (gen_random_uuid(), " +
             std::to_string(course) + ", '" + email + "') returning guest_id");
-        return o.start_import("/admin/guest-letters/" + id).status;
+        return o.start_import("/admin/guest-emails/" + id).status;
     };
     CHECK(invite_guest(6, "reviewer@example.org") == 404); // not her course
     CHECK(invite_guest(5, "New1@example.org") == 303);     // has had this course's email
@@ -267,7 +267,7 @@ TEST_CASE("invitations are sent once, within the daily limit, and not to people 
     o.g.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values ('" + o.clara + "', 'author', 6)");
     CHECK(invite_guest(6, "Reviewer@example.com") == 303);
-    CHECK(o.start_import("/admin/guest-letters/" +
+    CHECK(o.start_import("/admin/guest-emails/" +
                          o.g.query_value(
                              "select guest_id from guests.guests where course_id = 6 and email like '%.org'"))
               .status == 303);

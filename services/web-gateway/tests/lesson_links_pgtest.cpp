@@ -110,5 +110,5 @@ TEST_CASE("a sign-in link without a destination returns to the lesson that this 
     const auto signed_in =
         c.b.post("/login/link", {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")}});
     // A link works only once, so a permanent sign-in method is offered on the way.
-    CHECK(signed_in.header("Location") == "/profile/way-in?next=%2Fgo%2F5%2F504");
+    CHECK(signed_in.header("Location") == "/profile/sign-in-methods?next=%2Fgo%2F5%2F504");
 }

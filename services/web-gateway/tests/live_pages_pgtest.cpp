@@ -65,7 +65,7 @@ TEST_CASE("a page is notified only of changes for its own user")
 {
     const bool is_program = GENERATE(false, true);
     live_page_fixture c;
-    const std::string path = is_program ? "/v1/me/stream" : "/dashboard/moves";
+    const std::string path = is_program ? "/v1/me/stream" : "/dashboard/updates";
     const auto shown =
         is_program ? "Authorization: Bearer " + c.create_api_key(c.anna, {"me"}) + "\r\n" : c.cookie_header();
     auto watch = [&]() -> async::task<void> {
@@ -102,22 +102,22 @@ TEST_CASE("a reconnecting page is notified at once, but only if it missed a chan
     live_page_fixture c;
     auto watch = [&]() -> async::task<void> {
         sse_client other(c.g.executor(), c.g.port()); // the log is followed already
-        co_await c.open_quiet_stream(other, "/dashboard/moves", c.cookie_header());
+        co_await c.open_quiet_stream(other, "/dashboard/updates", c.cookie_header());
         co_await c.log_event(live_page_fixture::passed_event(900));
         const auto live = co_await other.next_event(20s); // it is not in progress any more
         REQUIRE(live);
         c.g.sql("update accounts.feed set recorded_at = now() - interval '1 minute'");
         sse_client back(c.g.executor(), c.g.port());
-        co_await back.open("/dashboard/moves?age=90", c.cookie_header());
+        co_await back.open("/dashboard/updates?age=90", c.cookie_header());
         const auto missed = co_await back.next_event(20s);
         REQUIRE(missed);
         CHECK(missed->event == "moved");
         sse_client quick(c.g.executor(), c.g.port());
-        co_await quick.open("/dashboard/moves?age=10", c.cookie_header());
+        co_await quick.open("/dashboard/updates?age=10", c.cookie_header());
         const auto nothing = co_await quick.next_event(300ms);
         CHECK_FALSE(nothing);
         sse_client old(c.g.executor(), c.g.port()); // an hour in the background
-        co_await old.open("/dashboard/moves?age=3600", c.cookie_header());
+        co_await old.open("/dashboard/updates?age=3600", c.cookie_header());
         const auto surely = co_await old.next_event(20s);
         CHECK(surely.has_value());
         for (auto* s : {&other, &back, &quick, &old})
@@ -132,7 +132,7 @@ TEST_CASE("what changes in a course reaches the pages of its students")
     c.g.add_course(6);
     auto watch = [&]() -> async::task<void> {
         sse_client stream(c.g.executor(), c.g.port());
-        co_await c.open_quiet_stream(stream, "/dashboard/moves", c.cookie_header());
+        co_await c.open_quiet_stream(stream, "/dashboard/updates", c.cookie_header());
         co_await c.log_event(live_page_fixture::rule_changed_event(6));
         const auto elsewhere = co_await stream.next_event(300ms);
         CHECK_FALSE(elsewhere);
@@ -149,7 +149,7 @@ TEST_CASE("a page's stream ends with its session")
     live_page_fixture c;
     auto watch = [&]() -> async::task<void> {
         sse_client stream(c.g.executor(), c.g.port());
-        co_await c.open_quiet_stream(stream, "/dashboard/moves", c.cookie_header());
+        co_await c.open_quiet_stream(stream, "/dashboard/updates", c.cookie_header());
         c.g.sql("delete from accounts.sessions");
         const auto last =
             co_await stream.next_event(20s); // the page refreshes, and is led to the sign-in page
@@ -170,7 +170,7 @@ TEST_CASE("a user's eleventh page closes the stream of the oldest")
         std::vector<std::unique_ptr<sse_client>> pages;
         for (int i = 0; i < 11; ++i) {
             pages.push_back(std::make_unique<sse_client>(c.g.executor(), c.g.port()));
-            co_await pages.back()->open("/dashboard/moves", c.cookie_header());
+            co_await pages.back()->open("/dashboard/updates", c.cookie_header());
         }
         std::string last;
         for (bool more = true; more;) {
@@ -197,7 +197,7 @@ TEST_CASE("online students are published to other daemons")
     auto watch = [&]() -> async::task<void> {
         CHECK(c.g.count_rows("accounts.v_lookers") == 0);
         sse_client stream(c.g.executor(), c.g.port());
-        co_await c.open_quiet_stream(stream, "/dashboard/moves", c.cookie_header());
+        co_await c.open_quiet_stream(stream, "/dashboard/updates", c.cookie_header());
         const bool is_notified = co_await testkit::eventually_async(
             20s, [&] { return c.g.query_value("select stepik_user_id from accounts.v_lookers") == "900"; });
         CHECK(is_notified);

@@ -60,7 +60,7 @@ struct flooded_site : classroom
 };
 
 const std::vector<std::string> routes_with_any_address{
-    "/login/email", "/login/password/letter", "/profile/email", "/v1/telegram-links/letters"};
+    "/login/email", "/login/password/email", "/profile/email", "/v1/telegram-links/emails"};
 
 } // namespace
 

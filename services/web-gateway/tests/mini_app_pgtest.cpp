@@ -386,9 +386,9 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
     CHECK(c.get(token, "/app/parts/profile")
             .contains("<option value=\"en\" lang=\"en\" selected>English</option>"));
     fields quiet{{"csrf", ""}, {"quiet_from", "22:00"}, {"quiet_to", ""}};
-    CHECK(c.post(token, "/app/profile/notices", quiet).contains("id=\"quiet-wrong\""));
+    CHECK(c.post(token, "/app/profile/notifications", quiet).contains("id=\"quiet-wrong\""));
     quiet.back().second = "07:30";
-    CHECK(c.post(token, "/app/profile/notices", quiet).header("Location") == "/profile?saved=notices");
+    CHECK(c.post(token, "/app/profile/notifications", quiet).header("Location") == "/profile?saved=notices");
     CHECK(c.get(token, "/app/parts/profile").contains("value=\"07:30\""));
     CHECK(c.get(token, "/app/parts/finished/5").contains("Your results will appear here"));
     CHECK(c.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
@@ -487,7 +487,7 @@ TEST_CASE("the Mini App does not expose or change another user's data")
     CHECK(c.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}}).status == 403);
     // Without a session nothing is there at all.
     for (const auto* path : {"/app/parts/dashboard", "/app/parts/lessons/501", "/app/parts/library",
-             "/app/parts/profile", "/app/moves"})
+             "/app/parts/profile", "/app/updates"})
         CHECK(c.telegram.get(path).status == 401);
     for (const auto* path :
         {"/app/lessons/501/watch", "/app/dashboard/check", "/app/profile", "/app/session/end"})

@@ -23,7 +23,7 @@ TEST_CASE("links, permissions, scopes, audit filters and routes of a module exis
     c.sign_in();
 
     const std::pair<std::string, std::string> of_modules[] = {
-        {"/admin/courses/5", "/admin/rewards/designs?course=5\">Certificate<"},
+        {"/admin/courses/5", "/admin/rewards/templates?course=5\">Certificate<"},
         {"/admin/courses/5", "/admin/sales/new-product?course=5\">Sell<"},
         {"/admin/courses/5/team", "right-homework"},
         {"/admin/courses/5/team", "right-refunds"},
@@ -39,7 +39,7 @@ TEST_CASE("links, permissions, scopes, audit filters and routes of a module exis
         CHECK(page.contains(text) == has_modules);
     }
     const auto served = web_gateway::routes(c.g.wiring());
-    for (const std::string path : {"/v1/courses/{course_id}/uploads", "/admin/guest-letters/{id}"})
+    for (const std::string path : {"/v1/courses/{course_id}/uploads", "/admin/guest-emails/{id}"})
         CHECK((std::ranges::count(served, path, &http::route::pattern) == 1) == has_modules);
     for (const auto* path : {"/dashboard", "/lessons/501", "/profile", "/admin/calendar"})
         CHECK(c.b.get(path).status == 200);
@@ -51,7 +51,7 @@ TEST_CASE("without modules, Health names a stopped daemon to support staff", "[m
     classroom c;
     c.assign_role(c.anna, R"({"role": "support"})");
     c.sign_in();
-    const auto health = c.b.get("/admin/trouble");
+    const auto health = c.b.get("/admin/problems");
     CHECK(health.contains("The service stepik-sync is not running"));
     for (const std::string name : {"web-gateway", "telegram-bot", "billing"}) // running, not set up, disabled
         CHECK_FALSE(health.contains("The service " + name));
@@ -63,14 +63,14 @@ TEST_CASE("without modules, problems reach Today and Health", "[modules]")
     classroom c;
     c.assign_role(c.anna, R"({"role": "author", "course_id": 5})");
     c.sign_in();
-    const auto health = c.b.get("/admin/trouble");
+    const auto health = c.b.get("/admin/problems");
     CHECK(health.contains("Some systems are having problems"));
     CHECK(health.contains("A service is not running"));
     CHECK_FALSE(health.contains("stepik-sync"));
 
     c.set_grant(502, "failed");
     c.g.sql("update fixture.v_grants set provider_reason = 'user not found', changed_at = now()");
-    for (const auto* path : {"/admin", "/admin/trouble"})
+    for (const auto* path : {"/admin", "/admin/problems"})
         CHECK_THAT(c.b.get(path).text, Catch::Contains("1 video could not be unlocked"));
 }
 

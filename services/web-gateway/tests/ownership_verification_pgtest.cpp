@@ -189,7 +189,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     CHECK(s.link_via_bot(shares_phone, 66).status == 404);
     auto reader = s.new_browser();
     CHECK(s.try_email_sign_in(reader, email) == by_address);
-    CHECK(s.request_email_token(email, "/login/password/letter").empty() == !by_address);
+    CHECK(s.request_email_token(email, "/login/password/email").empty() == !by_address);
     CHECK(s.g.query_value("select by_email from accounts.v_notice_settings where user_id = '" + trap + "'") ==
           (by_address ? "t" : "f"));
     if (method == "phone") { // if the address is hers after all
@@ -221,7 +221,7 @@ TEST_CASE("an author is signed out of an account when its owner verifies any ide
           (how == "code" ? 2 : 1)); // billing sells nothing of Alice's there
     CHECK(vera.post("/profile/api-keys", {{"csrf", vera.csrf()}})
             .header("Location")
-            .starts_with("/profile/way-in"));
+            .starts_with("/profile/sign-in-methods"));
     REQUIRE(s.link("telegram", vera, "vera").status == 303);
     CHECK(s.g.count_rows("accounts.v_lent_sessions") == 0);
     CHECK_FALSE(bob.is_signed_in());

@@ -27,8 +27,8 @@ struct passwords_fixture : classroom
 
     static page_response request_reset(browser& b, const std::string& email)
     {
-        const auto page = b.get("/login/password/letter");
-        return b.post("/login/password/letter", {{"csrf", page.hidden_field("csrf")}, {"email", email}});
+        const auto page = b.get("/login/password/email");
+        return b.post("/login/password/email", {{"csrf", page.hidden_field("csrf")}, {"email", email}});
     }
 
     std::string reset_link(browser& b, const std::string& email = "anna@example.org")
@@ -84,7 +84,7 @@ TEST_CASE(
     "without a mail server a password is set on the page, after a fresh sign-in or with the old password")
 {
     classroom c;
-    for (const auto* path : {"/login/password/letter", "/login/password/set?token=x"})
+    for (const auto* path : {"/login/password/email", "/login/password/set?token=x"})
         CHECK(c.b.get(path).status == 404);
     CHECK_FALSE(c.b.get("/login").contains("Email me a link"));
     CHECK(c.b.post("/login/email", {{"email", "anna@example.org"}}).status == 404);
@@ -351,7 +351,7 @@ TEST_CASE("from the profile an email goes to the account's own address")
     passwords_fixture m;
     m.sign_in();
     CHECK(m.b.get("/profile").contains("href=\"/profile/password\""));
-    const auto done = m.b.post("/profile/password/letter", {{"csrf", m.b.csrf()}});
+    const auto done = m.b.post("/profile/password/email", {{"csrf", m.b.csrf()}});
     CHECK(done.header("Location") == "/profile/password?sent=1");
     CHECK(m.b.get("/profile/password?sent=1").contains("We sent an email to anna@example.org."));
     const auto due = m.g.take_email();

@@ -59,7 +59,7 @@ TEST_CASE("users edit their notification settings, and other slices read them")
     CHECK(published() == "t t UTC");
     const fields quiet{{"csrf", csrf}, {"by_email", "on"}, {"topic_news", "on"}, {"quiet_from", "22:00"},
         {"quiet_to", "07:30"}};
-    CHECK(c.b.post("/profile/notices", quiet).status == 303);
+    CHECK(c.b.post("/profile/notifications", quiet).status == 303);
     CHECK(published() == "f t 22:00:00 07:30:00 UTC");
     CHECK(c.g.last_audit().at("/what") == "user.notices");
     CHECK(c.g.last_audit().at("/after/quiet") == "22:00-07:30");
@@ -73,14 +73,14 @@ TEST_CASE("users edit their notification settings, and other slices read them")
     const auto before = c.g.database_snapshot();
     for (const auto& [from, to] : fields{{"22:00", ""}, {"", "07:00"}, {"24:00", "07:00"}, {"22:60", "07:00"},
              {"2200", "07:00"}, {"07:00", "07:00"}})
-        CHECK(c.b.post("/profile/notices", {{"csrf", csrf}, {"quiet_from", from}, {"quiet_to", to}}).status ==
+        CHECK(c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", from}, {"quiet_to", to}}).status ==
               422);
     CHECK(c.g.database_snapshot() == before);
     const fields half{{"csrf", csrf}, {"quiet_from", "21:15"}, {"quiet_to", ""}};
-    const auto refused = c.b.post("/profile/notices", half);
+    const auto refused = c.b.post("/profile/notifications", half);
     CHECK(refused.contains("value=\"21:15\" aria-invalid=\"true\"")); // what was typed is still there
     CHECK(refused.contains("id=\"quiet-wrong\">Enter both a start time and an end time."));
-    CHECK(c.b.post("/profile/notices", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
+    CHECK(c.b.post("/profile/notifications", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
     CHECK(published() == "f f UTC");
 }
 

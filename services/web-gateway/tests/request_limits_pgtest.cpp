@@ -54,9 +54,9 @@ TEST_CASE("every route has a body limit, enforced before authentication", "[with
     // Routes that accept tables or lists. When adding one, explain here why 16 KB are not enough.
     const std::set<std::string> large{"POST /v1/users/{id}/lessons", "POST /v1/imports",
         "PUT /v1/courses/{course_id}/lessons/{lesson_id}/media", "PUT /v1/courses/{course_id}/media",
-        "POST /v1/courses/{course_id}/media", "POST /v1/courses/{course_id}/left",
+        "POST /v1/courses/{course_id}/media", "POST /v1/courses/{course_id}/former-students",
         "POST /admin/students/import", "POST /admin/students/{id}/lessons",
-        "POST /admin/courses/{course_id}/left", "POST /admin/courses/{course_id}/media",
+        "POST /admin/courses/{course_id}/former-students", "POST /admin/courses/{course_id}/media",
         "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson"};
     const std::set<std::string> with_image{"PUT /v1/school", "POST /admin/school"};
     // These texts may have 2,000 characters. An escaped character takes up to 12 bytes, so a valid

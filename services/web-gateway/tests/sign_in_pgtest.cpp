@@ -36,7 +36,7 @@ TEST_CASE("a correct email and access code sign in and redirect to the requested
 
     const auto done = b.sign_in(" Anna@Example.org ", "123-456 789", "/dashboard?course=5");
     CHECK(done.status == 303);
-    CHECK(done.header("Location") == "/profile/way-in?next=%2Fdashboard%3Fcourse%3D5");
+    CHECK(done.header("Location") == "/profile/sign-in-methods?next=%2Fdashboard%3Fcourse%3D5");
     CHECK(b.get(done.header("Location")).contains("href=\"/dashboard?course=5\""));
     CHECK(done.header("Cache-Control") == "no-store");
     CHECK(b.is_signed_in());
@@ -135,10 +135,10 @@ TEST_CASE("the first browser sets the language and the time zone, until the pers
     g.sql("update accounts.users set time_zone = 'UTC', time_zone_known = false");
     b.cookies["zone"] = "../../etc/passwd";
     REQUIRE(
-        b.post("/profile/notices", {{"csrf", b.csrf()}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
+        b.post("/profile/notifications", {{"csrf", b.csrf()}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
     CHECK(settings() == "en UTC");
     b.cookies["zone"] = "Europe/Kiev";
-    REQUIRE(b.post("/profile/notices",
+    REQUIRE(b.post("/profile/notifications",
                  {{"csrf", b.csrf()}, {"by_email", "on"}, {"quiet_from", "15:00"}, {"quiet_to", "17:00"}})
                 .status == 303);
     CHECK(settings() == "en Europe/Kyiv"); // its name today
@@ -225,7 +225,7 @@ TEST_CASE("a sign-in never redirects to another site")
             b.post("/login", {{"csrf", page.hidden_field("csrf")}, {"email", "anna@example.org"},
                                  {"code", "123456789"}, {"next", next}});
         CHECK(done.status == 303);
-        CHECK(done.header("Location") == "/profile/way-in?next=%2Fdashboard");
+        CHECK(done.header("Location") == "/profile/sign-in-methods?next=%2Fdashboard");
         CHECK_FALSE(done.headers.has("x"));
         // Signed in already: the page itself leads on.
         CHECK(b.get("/login?next=" + base::percent_encode(next)).header("Location") == "/dashboard");

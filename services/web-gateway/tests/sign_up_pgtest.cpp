@@ -164,7 +164,7 @@ TEST_CASE("every email form reports a Cyrillic character in the address", "[with
         return b.post(path, {{"csrf", b.get(path).hidden_field("csrf")}, {"email", email}});
     };
     for (const auto& page : {s.request_code(b, email), b.sign_in(email, "123456789"), at("/login/password"),
-             at("/login/password/letter")})
+             at("/login/password/email")})
     {
         CHECK(page.status == 422);
         CHECK(page.contains("Cyrillic"));
@@ -200,8 +200,8 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
     }
 
     s.add_account("anna@example.org", "123456789");
-    const auto page = b.get("/login/password/letter?next=" + base::percent_encode(product_path));
-    b.post("/login/password/letter", {{"csrf", page.hidden_field("csrf")},
+    const auto page = b.get("/login/password/email?next=" + base::percent_encode(product_path));
+    b.post("/login/password/email", {{"csrf", page.hidden_field("csrf")},
                                          {"next", page.hidden_field("next")}, {"email", "anna@example.org"}});
     CHECK(s.new_browser()
             .get("/login/password/set?token=" + s.g.take_email().value().token)
@@ -307,7 +307,7 @@ TEST_CASE("a verified address or a password counts as a sign-in method only whil
 
     CHECK_FALSE(b.get("/profile").contains("/profile/password"));
     CHECK(b.get("/profile/password").status == 404);
-    for (const std::string action : {"", "/letter", "/remove"})
+    for (const std::string action : {"", "/email", "/remove"})
         CHECK(b.post("/profile/password" + action, {{"csrf", b.csrf()}}).status == 404);
 }
 
@@ -342,10 +342,10 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
     s.sign_in("telegram", b, "vera", product_path);
     const auto newer = s.signed_in_account(b);
     const auto begins = [&] {
-        return b.post("/profile/join/begin", {{"csrf", b.csrf()}}).header("Location");
+        return b.post("/profile/merge/begin", {{"csrf", b.csrf()}}).header("Location");
     };
     const auto joins = [&] {
-        return b.post("/profile/join", {{"csrf", b.csrf()}, {"from", newer}}).header("Location");
+        return b.post("/profile/merge", {{"csrf", b.csrf()}, {"from", newer}}).header("Location");
     };
     s.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
     CHECK(begins() == "/login/again");
@@ -355,8 +355,8 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
     SECTION("the older account is kept, and both methods sign in to it")
     {
         s.sign_in("stepik", b, "902");
-        CHECK(b.get("/profile/join").hidden_field("from") == newer);
-        CHECK(joins() == "/profile/join?done=1");
+        CHECK(b.get("/profile/merge").hidden_field("from") == newer);
+        CHECK(joins() == "/profile/merge?done=1");
         CHECK(s.count_accounts() == 1);
         CHECK(s.signed_in_account(b) == older);
         auto phone = s.new_browser();
@@ -367,7 +367,7 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
     SECTION("a link from staff does not count")
     {
         b.sign_in_by_link(older);
-        CHECK(b.get("/profile/join").contains("You cannot merge accounts after signing in"));
+        CHECK(b.get("/profile/merge").contains("You cannot merge accounts after signing in"));
     }
     SECTION("nor does a sign-in that its owner has ended")
     {
@@ -377,7 +377,7 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
                     .status == 303);
         s.sign_in("stepik", b, "902");
     }
-    CHECK(joins() == "/profile/join");
+    CHECK(joins() == "/profile/merge");
     CHECK(s.count_accounts() == 2);
 }
 
@@ -389,10 +389,10 @@ TEST_CASE("nobody merges two accounts that have each verified a Stepik ID", "[wi
     auto b = s.new_browser();
     s.sign_in("stepik", b, "903", product_path);
     const auto newer = s.signed_in_account(b);
-    b.post("/profile/join/begin", {{"csrf", b.csrf()}});
+    b.post("/profile/merge/begin", {{"csrf", b.csrf()}});
     s.sign_in("stepik", b, "902");
-    CHECK(b.get("/profile/join").contains("linked to different Stepik accounts"));
-    CHECK(b.post("/profile/join", {{"csrf", b.csrf()}, {"from", newer}}).status == 403);
+    CHECK(b.get("/profile/merge").contains("linked to different Stepik accounts"));
+    CHECK(b.post("/profile/merge", {{"csrf", b.csrf()}, {"from", newer}}).status == 403);
     CHECK(s.count_accounts() == 2);
 }
 

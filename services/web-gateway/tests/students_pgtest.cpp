@@ -109,7 +109,7 @@ TEST_CASE("the student list shows progress and who needs attention")
     const auto both = c.clara.get("/admin/students?audience=stuck,passed:501");
     CHECK((both.contains(c.anna_page_path()) && both.contains("Stuck for a week") &&
            both.contains("Message (1)")));
-    CHECK(both.contains("href=\"/admin/write?audience=stuck,passed:501\""));
+    CHECK(both.contains("href=\"/admin/new-message?audience=stuck,passed:501\""));
     CHECK(list("?audience=passed:999").status == 404);
     for (const auto* kind : {"students", "active", "quiet:1", "unpassed:504", "stopped_at:504", "finishing"})
     {

@@ -88,7 +88,7 @@ struct team_member_fixture : all_routes_fixture
     {
         static const std::regex person(R"((/users|/students|/members)/\{id\})"), number(R"(\{\w+\})");
         auto target = std::regex_replace(std::regex_replace(r.pattern, person, "$1/" + anna), number, "5");
-        if (target.ends_with("/stream") || target.ends_with("/moves"))
+        if (target.ends_with("/stream") || target.ends_with("/updates"))
             target += "?no_such_field=1";
         upstream.received.clear();
         const bool reads = r.method == "GET";

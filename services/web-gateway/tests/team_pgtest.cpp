@@ -29,7 +29,7 @@ struct team_fixture : classroom
     {
         const auto page =
             submit_form(owner, "/admin/courses/5/team/invitations", with_idempotency_key(checkboxes));
-        const auto at = page.text.find("/invitation-to-team/");
+        const auto at = page.text.find("/team-invitations/");
         REQUIRE(at != std::string::npos);
         return page.text.substr(at, page.text.find('"', at) - at);
     }
@@ -110,7 +110,7 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
                own_key = t.create_api_key(t.olga, {"me"});
     CHECK(t.call_with_key(key, "PUT", "/v1/courses/5", R"({"title": "New"})").status == 200);
     CHECK(t.call_with_key(key, "PUT", "/v1/courses/5", R"({"boomstream_api_key": "mine"})").status == 403);
-    CHECK(t.call_with_key(key, "GET", "/v1/courses/5/gains?scope=course&rule=on_enrolment").at("/people") ==
+    CHECK(t.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=on_enrolment").at("/people") ==
           "[]");
     CHECK(t.submit_form(t.curator, "/admin/courses/5/team/leave").contains("You have left the team"));
     CHECK(t.call_with_key(key, "GET", "/v1/courses").status == 401);
@@ -142,7 +142,7 @@ TEST_CASE(
     CHECK(lent.is_signed_in());
     CHECK(t.submit_form(lent, t.invite({{"right-course", "on"}}))
             .header("Location")
-            .starts_with("/profile/way-in"));
+            .starts_with("/profile/sign-in-methods"));
 
     // The same author's second course is not the member's.
     t.g.add_course(6);

@@ -55,7 +55,7 @@ struct telegram_links_fixture : classroom
 
     reply request_code(int telegram_id, const std::string& email)
     {
-        return call_as_bot("POST", "/v1/telegram-links/letters",
+        return call_as_bot("POST", "/v1/telegram-links/emails",
             R"({"telegram_id": )" + std::to_string(telegram_id) + R"(, "email": ")" + email +
                 R"(", "language": "uk"})");
     }

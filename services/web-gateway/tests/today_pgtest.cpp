@@ -105,7 +105,7 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
     const auto help = "/admin/students/" + s.anna + "?course=5&lesson=504";
     CHECK(
         page.contains("/admin/students/" + s.anna + "?course=5&amp;lesson=504#module-51\">Help student</a>"));
-    CHECK(page.contains("/admin/write?student=" + s.anna + "\">Send a message</a>"));
+    CHECK(page.contains("/admin/new-message?student=" + s.anna + "\">Send a message</a>"));
     CHECK(s.boris.get(help).contains("Unlock lesson"));
     CHECK_FALSE(s.clara.get("/admin").contains("is stuck"));
     s.g.sql("update fixture.v_lesson_state set passed_before = now() where lesson_id = 501");
@@ -137,11 +137,11 @@ TEST_CASE(
     const auto bar_of = [&](browser& b) {
         s.g.run([&] { return refresh_menu_state(s.g.wiring()); });
         const auto page = b.get("/admin").text;
-        CHECK(page.find("href=\"/admin/trouble\"") != std::string::npos); // in the bar, or among the settings
+        CHECK(page.find("href=\"/admin/problems\"") != std::string::npos); // in the bar, or among the settings
         return page.substr(0, page.find("</nav>"));
     };
     CHECK(bar_of(s.boris).find("/admin/work") != std::string::npos);
-    CHECK(bar_of(s.boris).find("/admin/trouble") == std::string::npos);
+    CHECK(bar_of(s.boris).find("/admin/problems") == std::string::npos);
     CHECK(s.boris.get("/admin").contains("All caught up."));
 
     s.set_grant(504, "failed");
@@ -162,9 +162,9 @@ TEST_CASE(
                       homework = "1 submission is awaiting review";
     CHECK(s.boris.get("/admin").contains(sales));
     CHECK(s.boris.get("/admin").contains(homework));
-    CHECK(bar_of(s.boris).find("/admin/trouble") != std::string::npos);
+    CHECK(bar_of(s.boris).find("/admin/problems") != std::string::npos);
     CHECK(s.clara.get("/admin").contains("All caught up."));
-    CHECK(bar_of(s.clara).find("/admin/trouble") == std::string::npos);
+    CHECK(bar_of(s.clara).find("/admin/problems") == std::string::npos);
 
     s.g.sql("insert into accounts.team_members (course_id, user_id, rights)"
             " select 5, id, '{homework}' from accounts.users where email = 'clara@example.net'");
@@ -215,9 +215,9 @@ TEST_CASE("the setup checklist is shown until it is completed or dismissed")
     CHECK(s.boris.get("/admin/courses/5").contains("1 step to go</h2>"));
 
     const fields nothing{{"csrf", s.boris.csrf()}};
-    CHECK(s.boris.post("/admin/courses/6/first-steps", nothing).status == 404);
+    CHECK(s.boris.post("/admin/courses/6/setup-checklist", nothing).status == 404);
     for (int times = 0; times < 2; ++times)
-        CHECK(s.boris.post("/admin/courses/5/first-steps", nothing).header("Location") == "/admin/courses/5");
+        CHECK(s.boris.post("/admin/courses/5/setup-checklist", nothing).header("Location") == "/admin/courses/5");
     CHECK_FALSE(s.boris.get("/admin/courses/5").contains("to go</h2>"));
     CHECK_FALSE(s.boris.get("/admin").contains("to go</h2>"));
     CHECK(s.g.count_rows("accounts.audit_log where what = 'course.first_steps'") == 1);
@@ -229,15 +229,15 @@ TEST_CASE("a staff page is notified of changes in its courses until the user sig
     auto watch = [&]() -> async::task<void> {
         sse_client anonymous(s.g.executor(), s.g.port());
         const std::string nothing;
-        const auto refused = co_await anonymous.open("/admin/moves", nothing);
+        const auto refused = co_await anonymous.open("/admin/updates", nothing);
         CHECK(refused == "HTTP/1.1 302 Found");
 
         sse_client hers(s.g.executor(), s.g.port());
         sse_client his(s.g.executor(), s.g.port());
         const auto clara = "Cookie: __Host-session=" + s.clara.token() + "\r\n";
         const auto boris = "Cookie: __Host-session=" + s.boris.token() + "\r\n";
-        co_await hers.open("/admin/moves", clara);
-        const auto there = co_await his.open("/admin/moves?age=1", boris);
+        co_await hers.open("/admin/updates", clara);
+        const auto there = co_await his.open("/admin/updates?age=1", boris);
         CHECK(there == "HTTP/1.1 200 OK");
         co_await s.pass_lesson(900, 501);
         const auto moved = co_await his.next_event(20s);

@@ -83,7 +83,7 @@ TEST_CASE("a bad request is rejected with the field name and changes nothing")
         {with_member(grant_request_body(user), "lessons", "5"), "400 unknown_field lessons"},
     };
     for (const auto& [body, refusal] : rows)
-        for (const auto* path : {"/v1/grants", "/v1/revokes"}) {
+        for (const auto* path : {"/v1/grants", "/v1/revocations"}) {
             INFO(path << " " << body);
             CHECK(g.call("POST", path, body).error_summary() == refusal);
         }

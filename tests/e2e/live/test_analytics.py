@@ -71,7 +71,7 @@ def test_ticket_admits_to_the_hall_or_to_the_stream(school):
     guest, viewer, subscriber = (add_person(school) for _ in range(3))
     show = add_concert(school, guest, viewer)
     both = show["kinds"][2]["kind_id"]
-    assert f"/shop/{both}/waiting" in subscriber.get(f"{show['path']}?kind={both}")
+    assert f"/shop/{both}/waitlist" in subscriber.get(f"{show['path']}?kind={both}")
     live = f"/live/{show['show_id']}"
     assert [request_token(person, show)["verdict"] for person in (guest, viewer, subscriber)] == [
         "no_ticket",
@@ -126,11 +126,11 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
         "currency": "RUB",
         "amount": "990",
     }
-    world.gateway("PUT", f"/v1/seasons/{season}", terms)
+    world.gateway("PUT", f"/v1/season-passes/{season}", terms)
     eventually(120, "the season is on sale", lambda: f"/shop/{season}" in subscriber.get("/events"))
     page = subscriber.send(f"/shop/{season}", f"/shop/{season}/order", way="yookassa RUB 99000")
     pay(school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
-    world.gateway("PUT", f"/v1/seasons/{season}", {**terms, "is_on": False})
+    world.gateway("PUT", f"/v1/season-passes/{season}", {**terms, "is_on": False})
     assert request_token(subscriber, show)["verdict"] == "watch"
     # The season would admit to the shows of other tests, too.
     world.sql(
@@ -185,24 +185,24 @@ def test_two_devices_use_two_tickets(school, show):
     go_live(school, show)
     for token in [token_of(device, show) for device in (anna, school.world.visitor(anna.email))]:
         Viewer(school.media.edge_url, show, token).status()
-    assert re.findall(r"/tickets/([\w-]+)/give-back", anna.get("/tickets")) == tickets[2:]
+    assert re.findall(r"/tickets/([\w-]+)/return", anna.get("/tickets")) == tickets[2:]
 
 
 def test_watching_uses_one_ticket_and_goes_on_past_the_scheduled_end(school, show, people):
     world, (anna, boris, *_) = school.world, people
     live, tickets = f"/live/{show['show_id']}", anna.tickets
     assert "stream" in show["missing"] and "link" not in show["missing"], show
-    assert anna.get("/tickets").count("/give-back") == 2
+    assert anna.get("/tickets").count("/return") == 2
     stream_half_an_hour(school, show, people)
     assert (
         re.findall(r"/tickets/([\w-]+)/(?:give-back|hand-over)", anna.get("/tickets")) == [tickets[1]] * 2
     ), "watching uses one of two tickets"
-    assert "уже смотрели" in anna.get(f"/tickets/{tickets[0]}/give-back")
+    assert "уже смотрели" in anna.get(f"/tickets/{tickets[0]}/return")
     assert world.sql("select count(*) from billing.v_used_goods where item_id = %s", show["kinds"][0]["kind_id"]) == [
         (1,)
     ]
     assert (
-        world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["absent"] == 2
+        world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["absent"] == 2
     )  # the second ticket, and the fourth person
     let_scheduled_end_pass(world, show)
     assert (
@@ -256,7 +256,7 @@ def parse_csv(text):
 def check_author_reports(school, show, people):
     world, author = school.world, seller(school)
     api, studio = f"/v1/streams/{show['show_id']}", f"/admin{show['path']}/live"
-    numbers = world.gateway("GET", f"{api}/numbers")
+    numbers = world.gateway("GET", f"{api}/analytics")
     assert numbers["audience"] == {
         "admitted": 4,
         "watched": 3,
@@ -274,7 +274,7 @@ def check_author_reports(school, show, people):
     money = {"orders": 1, "sales": [{"currency": "RUB", "amount": "5000.00"}], "thanks": []}
     assert numbers["takings"] == numbers["minutes"][21]["takings"] == numbers["offers"][0]["takings"] == money, numbers
     assert (numbers["offers"][0]["viewers"], numbers["stars"]) == (2, [0, 1, 0, 1, 0]), numbers
-    assert [row[2:] for row in parse_csv(author.get(f"{studio}/numbers/csv"))[19:22]] == [
+    assert [row[2:] for row in parse_csv(author.get(f"{studio}/analytics/csv"))[19:22]] == [
         ["2", "", "0", "0.00", "0.00"],
         ["2", "'=Мастер-класс", "0", "0.00", "0.00"],
         ["2", "'=Мастер-класс", "1", "5000.00", "0.00"],
@@ -300,15 +300,15 @@ def check_author_reports(school, show, people):
     attendees = f"/admin{show['path']}/people"
     row = author.get(attendees).partition(emails[1])[2].partition("</li>")[0]
     assert all(text in row for text in ("эфир: 10 мин", "запись: 1 мин", "2 из 5 · =1+1 &lt;b&gt;тихо")), row
-    assert "<b>тихо" not in author.get(f"{studio}/numbers") and "<b>тихо" in html.unescape(
-        author.get(f"{studio}/numbers")
+    assert "<b>тихо" not in author.get(f"{studio}/analytics") and "<b>тихо" in html.unescape(
+        author.get(f"{studio}/analytics")
     )
 
     member = add_person(school)
     world.sql(
         "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{exports}')", COURSE, member.id
     )
-    assert all(expect_rejection(lambda: member.get(page)) for page in (f"{studio}/numbers", attendees))
+    assert all(expect_rejection(lambda: member.get(page)) for page in (f"{studio}/analytics", attendees))
     world.sql("update accounts.team_members set rights = '{students}' where user_id = %s", member.id)
     page = member.get(attendees)
     assert emails[0] in page and "есть покупка" not in page and "есть покупка" in author.get(attendees)
@@ -334,7 +334,7 @@ def check_merge_and_deletion(school, show, boris, vera):
     )
     world.gateway("DELETE", f"/v1/users/{vera.id}", {"reason": "asked for it"}, expect=(200, 204))
     eventually(120, "the person is forgotten", lambda: not exported_data(vera))
-    assert world.gateway("GET", f"/v1/streams/{show['show_id']}/numbers")["comments"] == []
+    assert world.gateway("GET", f"/v1/streams/{show['show_id']}/analytics")["comments"] == []
 
 
 @pytest.mark.long("module-scenarios")
@@ -343,7 +343,7 @@ def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, peo
     stream_half_an_hour(school, show, people)
     let_scheduled_end_pass(world, show)
     offer_and_buy(school, show, people)
-    assert "Сейчас смотрят" in seller(school).get(f"/admin{show['path']}/live/numbers")
+    assert "Сейчас смотрят" in seller(school).get(f"/admin{show['path']}/live/analytics")
 
     go_live(school, show, "over")
     live = f"/live/{show['show_id']}"

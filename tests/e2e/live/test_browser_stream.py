@@ -24,7 +24,7 @@ def has_segment(school, show):
 
 
 def send_chunk(author, show, filming, take, piece, content=b"x", kind="video/webm;codecs=vp8,opus"):
-    path = f"/admin{show['path']}/live/film"
+    path = f"/admin{show['path']}/live/browser-stream"
     return json.loads(
         author.send(path, path, filming=filming, take=str(take), piece=str(piece), type=kind, bytes=content)
     )["answer"]

@@ -114,7 +114,7 @@ def test_today_and_sales_agree(school, launch):
     assert re.search(r"Вебинар о циклах Пост, .{,30} 5 бесплатных регистраций", text_of(page))
     assert "newsletter 1 оплаченный заказ 2 000 ₽" in text_of(page)
     assert "Вебинар о циклах Предложение в эфире" in text_of(author.get(f"/admin/sales/orders/{launch['kept']}"))
-    ledger = html.unescape(re.search(r'<strong><a href="(/admin/sales/entries[^"]+)">(.*?)</a>', page)[1])
+    ledger = html.unescape(re.search(r'<strong><a href="(/admin/sales/ledger[^"]+)">(.*?)</a>', page)[1])
     assert f"{metrics(page)['Выручка']:,}".replace(",", " ") in text_of(author.get(ledger))
     assert " 400 " in expect_rejection(author.get, "/admin/sales?days=8")
 
@@ -127,15 +127,15 @@ def test_event_stream_and_post_agree(school, launch):
     assert "Переходов: 6 · " in text_of(page) and "blog Переходов: 1 · " in text_of(page)
     ids = {kind: f"{kind}:{show['show_id']}" for kind in ("registered", "attended", "event_buyers")}
     for terms, count in (("{attended},-{event_buyers}", 3), ("{registered},-{attended}", 1)):
-        assert f'/admin/write?audience={terms.format(**ids)}">Написать ({count})' in page
+        assert f'/admin/new-message?audience={terms.format(**ids)}">Написать ({count})' in page
     assert "Не пришли, но купили: 1" in page
 
-    counted = school.world.gateway("GET", f"/v1/shows/{show['show_id']}/numbers")["funnel"]
+    counted = school.world.gateway("GET", f"/v1/shows/{show['show_id']}/analytics")["funnel"]
     assert counted["products"] == {"orders": 2, "revenue": [{"currency": "RUB", "amount": "3600.00"}]}
-    stream = school.world.gateway("GET", f"/v1/streams/{show['show_id']}/numbers")
+    stream = school.world.gateway("GET", f"/v1/streams/{show['show_id']}/analytics")
     assert stream["audience"]["watched"] == counted["attended"]
     assert (stream["takings"]["orders"], stream["takings"]["sales"][0]["amount"]) == (1, "1600.00")
-    assert "1 600 ₽" in text_of(author.get(f"{launch['overview']}/live/numbers"))
+    assert "1 600 ₽" in text_of(author.get(f"{launch['overview']}/live/analytics"))
     assert metrics(author.get(launch["post"]["path"])) == {
         "Переходы": 6,
         "Бесплатные регистрации": 5,
@@ -151,7 +151,7 @@ def test_money_needs_the_sales_right(school, launch):
         "insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", rival.id, COURSE + 1
     )
     world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, member.id)
-    reports = (launch["overview"], f"{launch['overview']}/live/numbers", launch["post"]["path"])
+    reports = (launch["overview"], f"{launch['overview']}/live/analytics", launch["post"]["path"])
 
     def shown_to(person, path):
         try:
@@ -161,7 +161,7 @@ def test_money_needs_the_sales_right(school, launch):
             return ""
 
     def assert_no_figures(person):
-        for path in ("/admin", SALES, "/admin/numbers", "/admin/posts/results", *reports):
+        for path in ("/admin", SALES, "/admin/analytics", "/admin/posts/results", *reports):
             assert not re.search(r"\d ₽|Перешли по ссылке", shown_to(person, path)), path
 
     assert_no_figures(rival)

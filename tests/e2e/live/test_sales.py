@@ -73,7 +73,7 @@ class LiveSale:
 
     def write(self, person, amount, currency="RUB", **fields):
         """Sends the tip form. Returns billing's page."""
-        return person.send(self.page, f"{self.page}/thanks", amount=amount, currency=currency, **fields)
+        return person.send(self.page, f"{self.page}/tips", amount=amount, currency=currency, **fields)
 
     def send_tip(self, person, provider, amount, currency="RUB", **fields):
         """Goes on by the provider's button. Returns the order's id."""
@@ -258,7 +258,7 @@ def test_only_tips_take_an_amount_of_the_buyers_choice(e, boris):
         assert_refused(" 422 ", e.write, boris, **wrong)
     stranger = box_office.add_person(e.school)
     csrf = re.search(r'name="csrf" value="([^"]+)"', stranger.get("/profile"))[1]
-    assert_refused(" 404 ", stranger.get, f"{e.page}/thanks", {"csrf": csrf, "amount": "5", "currency": "RUB"})
+    assert_refused(" 404 ", stranger.get, f"{e.page}/tips", {"csrf": csrf, "amount": "5", "currency": "RUB"})
 
 
 def tip_by_each_payment_method(e, anna, boris):
@@ -292,12 +292,12 @@ def tip_by_each_payment_method(e, anna, boris):
     # The ban comes while the transfer is on its way, and hides the earlier tips, too.
     by_transfer = e.send_tip(boris, "transfer", "70", words="Спам за деньги")
     world.gateway("POST", f"/v1/streams/{e.id}/bans", {"number": 2})
-    assert "/thanks" not in boris.get(e.page) and "за урок" not in anna.get(e.page)
+    assert "/tips" not in boris.get(e.page) and "за урок" not in anna.get(e.page)
     csrf = re.search(r'name="csrf" value="([^"]+)"', boris.get("/profile"))[1]
-    assert_refused("не можете писать", boris.get, f"{e.page}/thanks", {"csrf": csrf, "amount": "5", "currency": "RUB"})
+    assert_refused("не можете писать", boris.get, f"{e.page}/tips", {"csrf": csrf, "amount": "5", "currency": "RUB"})
     path = f"/admin/sales/orders/{by_transfer}"
-    eventually(120, "the transfer is awaited", lambda: "/arrived" in e.seller.get(path))
-    e.seller.send(path, f"{path}/arrived")
+    eventually(120, "the transfer is awaited", lambda: "/mark-paid" in e.seller.get(path))
+    e.seller.send(path, f"{path}/mark-paid")
     assert e.notifications(by_transfer) == [("Борис О.", "", "70.00", "RUB")]
     return by_card
 
@@ -314,7 +314,7 @@ def refund_and_check_totals(e, anna, boris, by_card):
     late = e.send_tip(anna, "yookassa", "10", words="Поздно")
     payment = box_office.payment_of(e.school, late)
     e.set_tips_enabled(False)
-    assert "/thanks" not in anna.get(e.page) and not post_order(anna, e.item, "yookassa RUB 500")
+    assert "/tips" not in anna.get(e.page) and not post_order(anna, e.item, "yookassa RUB 500")
     world.control("POST", f"/payments/{payment}/pay", {})
     eventually(
         120,

@@ -29,7 +29,7 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
     orders = [world.gateway("POST", "/v1/orders", {**gift, "email": one.email})["order_id"] for one in (blocker, guest)]
     buy(school, buyer, show)
     eventually(
-        120, "all have tickets", lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["tickets"] == 3
+        120, "all have tickets", lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["tickets"] == 3
     )
     update_show(school, show, place="Buy my course")
     check("show/%/1")

@@ -255,7 +255,7 @@ def test_channel_comes_with_a_ticket(school, author, rival, channel):
     buy(school, stays, show)
     assert all("Join on Telegram" in stays.get(page) for page in (show["path"], "/tickets"))
     assert access_reasons(world, channel, returns.id) == {"show"}
-    returns.send(f"/tickets/{ticket}/give-back", f"/tickets/{ticket}/give-back")
+    returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
     eventually(120, "the returned ticket gives no channel", lambda: not access_reasons(world, channel, returns.id))
     assert access_reasons(world, channel, stays.id) == {"show"}
     assert world.gateway("GET", f"/v1/channels/{channel}")["buyers"] == 1
@@ -292,7 +292,7 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
 
     def works():
         is_on_sale = shop in newcomer.get(f"/shop?course={COURSE}")
-        assert is_on_sale != ("add or remove members in 1 Telegram channel" in author.get("/admin/trouble"))
+        assert is_on_sale != ("add or remove members in 1 Telegram channel" in author.get("/admin/problems"))
         return is_on_sale
 
     assert works()

@@ -49,19 +49,19 @@ def team(school, all_goods):
 
 def test_products_and_promo_codes(school, team):
     product = add_product(school.world, "5000")
-    path, code_path = f"/v1/products/{product}", f"/v1/codes/{uuid.uuid4()}"
+    path, code_path = f"/v1/products/{product}", f"/v1/promo-codes/{uuid.uuid4()}"
     code = {"code": "FRIEND", "product_id": product}
     team.needs_free_access("percent", "PUT", code_path, {**code, "percent": 100})
-    assert "FRIEND" not in str(team.member("GET", "/v1/codes", None))
-    assert "FRIEND" in str(team.trusted("GET", "/v1/codes", None))
+    assert "FRIEND" not in str(team.member("GET", "/v1/promo-codes", None))
+    assert "FRIEND" in str(team.trusted("GET", "/v1/promo-codes", None))
     team.needs_free_access("less.amount", "PUT", code_path, {**code, "less": {"currency": "RUB", "amount": "4999"}})
-    assert "FRIEND" not in str(team.member("GET", "/v1/codes", None))
+    assert "FRIEND" not in str(team.member("GET", "/v1/promo-codes", None))
     team.allows("PUT", code_path, {**code, "less": {"currency": "RUB", "amount": "3000"}})
-    assert "FRIEND" in str(team.member("GET", "/v1/codes", None))
+    assert "FRIEND" in str(team.member("GET", "/v1/promo-codes", None))
     team.allows("PUT", path, product_body("4000"))
     team.needs_free_access("prices", "PUT", path, product_body("3000"))
     team.rejects("prices", "PUT", f"/v1/products/{uuid.uuid4()}", product_body("0"))
-    team.rejects("amount", "PUT", f"/v1/seasons/{uuid.uuid4()}", {**SEASON, "amount": "1", "is_on": True})
+    team.rejects("amount", "PUT", f"/v1/season-passes/{uuid.uuid4()}", {**SEASON, "amount": "1", "is_on": True})
 
 
 def test_partial_refund(school, team):
@@ -116,8 +116,8 @@ def test_tickets(school, team):
 
 
 def test_certificate(school, team):
-    path = f"/v1/certificate-designs/{create(school.world, 'certificate-designs', {**DESIGN, 'is_sold': True})}"
-    copy = f"/v1/certificate-designs/{uuid.uuid4()}"
+    path = f"/v1/certificate-templates/{create(school.world, 'certificate-templates', {**DESIGN, 'is_sold': True})}"
+    copy = f"/v1/certificate-templates/{uuid.uuid4()}"
     team.allows("PUT", copy, DESIGN)
     team.rejects("is_sold", "PUT", copy, {**DESIGN, "is_on": True})
     team.needs_free_access("is_sold", "PUT", path, {**DESIGN, "is_sold": False})
@@ -131,7 +131,7 @@ def test_exam_attempts(school, team):
     product = f"/v1/products/{add_product(world, item_id=exam)}"
     team.allows("PUT", product, {**product_body(item_id=exam), "state": "withdrawn"})
     team.rejects("contents", "PUT", product, product_body())
-    team.rejects("tries", "POST", f"/v1/exams/{exam}/takers/{add_person(school).id}/tries", {})
+    team.rejects("tries", "POST", f"/v1/exams/{exam}/participants/{add_person(school).id}/extra-attempts", {})
     team.needs_free_access("tries", "PATCH", f"/v1/exams/{exam}", {"tries": 6})
 
 

@@ -344,7 +344,7 @@ def test_membership_follows_access_to_the_course(school):
     world.sql("insert into accounts.student_ends select unnest(%s::uuid[]), %s, now()", [ended.id, author.id], COURSE)
     world.gateway(
         "POST",
-        "/v1/revokes",
+        "/v1/revocations",
         {"user": revoked.email, "course": COURSE, "lesson": school.lessons[0], "reason": "a test"},
     )
     club.until(
@@ -367,7 +367,7 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{}')", COURSE, staff.id)
     (ticket,), *_ = [buy(school, person, show) for person in (returns, *guests)]
     club.join(*people)
-    returns.send(f"/tickets/{ticket}/give-back", f"/tickets/{ticket}/give-back")
+    returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
     club.until("the loss is seen", lambda: club.rows("loss is not null"))
     club.expire_grace_period()
     assert returns.phone.button(
@@ -381,7 +381,7 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
         return world.gateway("GET", f"/v1/channels/{club.id}/members")["held"]
 
     assert [select_shows([]), select_shows([show["show_id"]]), select_shows([])] == [11, 0, 11]
-    assert "11 человек сразу потеряли" in seller(school).get("/admin/trouble")
+    assert "11 человек сразу потеряли" in seller(school).get("/admin/problems")
     seller(school).send(club.page, club.page, is_managed="yes")
     club.until("the guests are out", lambda: all(club.status(p.phone) == "left" for p in guests))
     assert club.status(staff.phone) == "member"

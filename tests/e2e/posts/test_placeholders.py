@@ -174,7 +174,7 @@ def test_facts_and_poster_of_a_show(school):
     path, buyer = poster_path(school, post), add_person(school)
     assert [fetch(stranger, path), fetch(buyer, path)] == [404, 404], "a draft's poster for others"
     plain = fetch(author, path)
-    for_telegram = world.gateway("GET", f"/v1/posts/{post['post_id']}/look")["poster_url"]
+    for_telegram = world.gateway("GET", f"/v1/posts/{post['post_id']}/preview")["poster_url"]
     for_telegram = for_telegram[for_telegram.index("/posters/") :]
     assert [fetch(stranger, for_telegram), fetch(stranger, for_telegram[:-1])] == [
         plain,

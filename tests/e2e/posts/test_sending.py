@@ -413,7 +413,7 @@ def waiting_channel_is_skipped(c):
     )
     yield
     c.assert_notified(f"post_waits/{c.post}/%")
-    assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/look")["is_out"]
+    assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/preview")["is_out"]
     c.press("dismiss")
     assert c.world.gateway("GET", f"/v1/posts/{c.post}")["state"] == "done" and "Пропущен по вашему решению" in c.page()
     assert c.messages() and not late.messages()

@@ -62,7 +62,7 @@ def test_author_collects_questions_and_reviews_the_results(school, exam_id):
     assert all(step["lesson_id"] == lesson_of[step["step_id"]] for step in taken)
     again = [step["step_id"] for step in taken + [step for step in offered if step["state"] == "bad"]]
     assert (
-        len(taken) == 2 and not world.gateway("POST", f"/v1/exams/{filled}/stepik/take", {"step_ids": again})["added"]
+        len(taken) == 2 and not world.gateway("POST", f"/v1/exams/{filled}/stepik/import", {"step_ids": again})["added"]
     ), "a step was taken twice, or a bad one was taken"
     add_attempts(school, filled, 10)
     school.browse("rewards_questions.mjs", step="judge", link=school.sign_in_link(email), exam=filled)

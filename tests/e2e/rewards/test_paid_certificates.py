@@ -14,7 +14,7 @@ SELLER = "seller@example.org"
 
 def open_first_shop(world, seller, design):
     """The path from the design's page leads through “Start selling” to the certificate's product."""
-    page = f"/admin/rewards/designs/{design}"
+    page = f"/admin/rewards/templates/{design}"
     seller.send(page, page, is_sold="on", what="save")
     form = seller.send(
         f"/admin/sales/new-product?item={design}", "/admin/sales", name="Школа Веры", contact="school@example.org"
@@ -22,13 +22,13 @@ def open_first_shop(world, seller, design):
     assert re.search(f'{design}" checked', form), "the product's form holds the certificate"
     seller.send(page, page, is_sold=None, what="save", counted="1000")
     seller.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
-    path = "/admin/sales/money/yookassa"
+    path = "/admin/sales/payment-methods/yookassa"
     world.control(
         "PUT",
         "/payments/yookassa",
         {"notice_url": re.search(r'id="notices"[^>]* value="([^"]+)"', seller.send(path, path, **SHOP))[1]},
     )
-    seller.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
+    seller.send("/admin/sales/payment-methods/stars", "/admin/sales/payment-methods/stars", receipts="nobody")
 
 
 def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
@@ -98,7 +98,7 @@ def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
         seller.send, "/admin/sales/orders", "/admin/sales/orders", email=student["email"], product=products[design]
     ), "nobody gets a second certificate"
     assert products[design] in seller.get("/shop"), "the shop has the certificate"
-    seller.send(f"/admin/rewards/designs/{design}", f"/admin/rewards/designs/{design}/off")
+    seller.send(f"/admin/rewards/templates/{design}", f"/admin/rewards/templates/{design}/off")
     assert not any(
         product in seller.get("/shop") for product in products.values()
     ), "goods of a design that is off leave the shop"

@@ -11,7 +11,7 @@ def test_a_certificate_and_an_exam_result_are_found(school):
     author = world.visitor(school.add_author(f"author-{uuid.uuid4().hex[:8]}@example.org")["email"])
     school.finish(student)
     design = str(uuid.uuid4())
-    world.gateway("PUT", f"/v1/certificate-designs/{design}", {"courses": [COURSE], "signer": "Boris", "is_on": True})
+    world.gateway("PUT", f"/v1/certificate-templates/{design}", {"courses": [COURSE], "signer": "Boris", "is_on": True})
     issued = (
         "select certificate_id::text, code from rewards.certificates"
         " where user_id = %s and design_id = %s and state = 'issued'"
@@ -33,9 +33,9 @@ def test_a_certificate_and_an_exam_result_are_found(school):
         found = world.gateway("GET", f"/v1/certificates?q={words}")["certificates"]
         assert certificate in [one["certificate_id"] for one in found], words
     for words, count in (("zamuzhnyaya", 1), ("nobody", 0)):
-        assert len(world.gateway("GET", f"/v1/exams/{exam}/takers?q={words}")["takers"]) == count
+        assert len(world.gateway("GET", f"/v1/exams/{exam}/participants?q={words}")["takers"]) == count
     (result,) = search(author, "замужняя")["exam_result"]
-    assert f"/takers/{student['id']}/tries" in author.get(result)
+    assert f"/participants/{student['id']}/extra-attempts" in author.get(result)
     assert student["id"] not in author.get(result.replace(student["id"], str(uuid.uuid4())))
 
     for name, reader in other_readers(world):

@@ -50,7 +50,7 @@ def names_on(page):
 
 def holders(world, show, count):
     def listed():
-        return world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["holders"]
+        return world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["holders"]
 
     eventually(120, f"{count} tickets are issued", lambda: len(listed()) == count)
     return listed()
@@ -78,7 +78,7 @@ def test_filters_combine_and_check_in_follows_the_rights(school):
         post(author, f"{path}/{ticket}/check-in")
     report = check_in_report(world, show)
     assert (report["came_in"], report["doubles"]) == (2, []), report
-    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/doors")["doors"] == []
+    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/entrances")["doors"] == []
     for query, names, terms in (
         ("status=attended&bought=no", ["Мария Соколова"], "attended:ID,-event_buyers:ID"),
         ("bought=yes", ["Олег Орлов"], "registered:ID,event_buyers:ID"),
@@ -86,7 +86,7 @@ def test_filters_combine_and_check_in_follows_the_rights(school):
     ):
         page = html.unescape(author.get(f"{path}?{query}"))
         assert names_on(page) == names
-        assert re.search(rf'/admin/write\?audience={terms.replace("ID", show["show_id"])}">[^<]*\(1\)', page), query
+        assert re.search(rf'/admin/new-message\?audience={terms.replace("ID", show["show_id"])}">[^<]*\(1\)', page), query
     assert f'href="/admin/students/{people[0].id}"' in html.unescape(author.get(path))
 
     curator, cashier, rival = add_member(school, "{students}"), add_member(school, "{sales}"), add_rival(school)
@@ -164,8 +164,8 @@ def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, m
         (message,) = eventually(120, "the guest has an email", lambda: mailbox[address])
         return message.get_body(["plain"]).get_content()
 
-    assert "/T/" in letter_to(new) and "/take-ticket/" not in letter_to(new)
-    claim = re.search(r"/take-ticket/\w+", letter_to(stranger.email))[0]
+    assert "/T/" in letter_to(new) and "/accept-ticket/" not in letter_to(new)
+    claim = re.search(r"/accept-ticket/\w+", letter_to(stranger.email))[0]
     assert show["title"] in stranger.send(claim, claim)
     assert not mailbox[blocker.email]
     assert not world.sql("select 1 from accounts.feed where event::text like %s", f"%{claim}%")

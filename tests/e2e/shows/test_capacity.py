@@ -111,7 +111,7 @@ def test_limited_seats_through_holds_renewals_and_late_payments(school):
     bobs, eves = g.order(bob, basic), g.order(eve, plus, "stripe USD 500")
     assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="transfer")
     world.visitor(box_office.SELLER).send(
-        "/admin/sales/money/transfer", "/admin/sales/money/transfer/state", state="off"
+        "/admin/sales/payment-methods/transfer", "/admin/sales/payment-methods/transfer/state", state="off"
     )
     bob.send(f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="yookassa")
     assert (

@@ -93,7 +93,7 @@ def test_two_phones_scan_online_and_offline(school, show, codes):
         school.browse(
             "shows_check_in.mjs",
             link=school.sign_in_link(SELLER),
-            tab=f"/admin{show['path']}/doors",
+            tab=f"/admin{show['path']}/entrances",
             film=f"{folder}/film.mjpeg",
             codes=codes,
             papers=[print_ticket(world, code, folder) for code in buy_ticket_codes(school, show, 3)],
@@ -170,9 +170,9 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
     ]
     assert upload_scans(world, link, *[scan(codes["slow"]) for _ in range(201)]) == 400
     assert (
-        upload_scans(world, link, scan("x" * 70_000)) == upload_scans(world, "/door/unknown", scan("x" * 5000)) == 413
+        upload_scans(world, link, scan("x" * 70_000)) == upload_scans(world, "/entrance/unknown", scan("x" * 5000)) == 413
     )
-    assert upload_scans(world, "/door/unknown", scan(codes["slow"])) == 404 and stored() == before
+    assert upload_scans(world, "/entrance/unknown", scan(codes["slow"])) == 404 and stored() == before
     assert (
         upload_scans(world, link, *[scan(codes["slow"], False) for _ in range(200)]) == ["double"] * 200
         and stored() == before + 10
@@ -193,7 +193,7 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
         1,
     ), "only the entries that the server objected to are reverted"
     for daemon in ("web-gateway", "box-office"):
-        assert link.removeprefix("/door/") not in world.log(daemon)
+        assert link.removeprefix("/entrance/") not in world.log(daemon)
 
 
 def test_scanner_works_only_on_the_day_of_the_show(school):
@@ -238,17 +238,17 @@ def test_ticket_admits_on_each_day_of_a_show(school):
 
 
 def test_names_need_the_right_to_see_students(school, show, link, earlier_check_ins):
-    world, member, tab = school.world, add_person(school), f"/admin{show['path']}/doors"
+    world, member, tab = school.world, add_person(school), f"/admin{show['path']}/entrances"
     world.sql(
         "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1",
         COURSE,
         member.id,
     )
     page = member.send(tab, tab, title="Без имён")
-    (own,) = set(re.findall(r"/door/[0-9a-f]{32}", page))
+    (own,) = set(re.findall(r"/entrance/[0-9a-f]{32}", page))
     assert own != link and "Орлов" not in page and "Прошли по одному билету дважды" in page
     assert {ticket[2] for ticket in call(world.gateway_url, "GET", f"{own}/list")[1]["tickets"]} == {""}
-    entrances = f"/v1/shows/{show['show_id']}/doors"
+    entrances = f"/v1/shows/{show['show_id']}/entrances"
     assert world.gateway("POST", entrances, {"title": "Без имён"}, expect=(400,))["field"] == "title"
     world.gateway("DELETE", f"{entrances}/{world.gateway('GET', entrances)['doors'][-1]['door_id']}", expect=(204,))
     assert upload_scans(world, own, scan("x")) == 404
@@ -257,7 +257,7 @@ def test_names_need_the_right_to_see_students(school, show, link, earlier_check_
 def test_link_hides_names_once_its_reader_may_not_see_them(school, show):
     """Two members lose the permission. The first has never seen the link."""
     (code,) = buy_ticket_codes(school, show, 1, "Борис", "Орлов")
-    world, tab = school.world, f"/admin{show['path']}/doors"
+    world, tab = school.world, f"/admin{show['path']}/entrances"
     link, other, reader = add_entrance(world, show, "Служебный вход"), add_person(school), add_person(school)
     for member in (other, reader):
         world.sql(

@@ -202,13 +202,13 @@ def test_season_ticket_admits_until_it_is_refunded(school):
     online = add_show(school, is_online=True, join_url="https://meet.example.org/season")
     later = add_show(school, hours=24 * 40)
     school.browse("shows_listings.mjs", step="make", person=school.sign_in_link(SELLER))
-    (season,) = world.gateway("GET", "/v1/seasons")["seasons"]
-    url, path = f"/v1/seasons/{season['season_id']}", f"/shop/{season['season_id']}"
+    (season,) = world.gateway("GET", "/v1/season-passes")["seasons"]
+    url, path = f"/v1/season-passes/{season['season_id']}", f"/shop/{season['season_id']}"
     same = {name: season[name] for name in ("course_id", "title", "term", "covers", "currency", "amount")}
     for field, value in (("currency", "XTR"), ("term", "year"), ("amount", "0")):
         assert world.gateway("PUT", url, {**same, "amount": "1500", field: value}, expect=(400,))["field"] == field
     assert (
-        world.gateway("PUT", f"/v1/seasons/{hall['kinds'][0]['kind_id']}", same, expect=(409,))["field"] == "season_id"
+        world.gateway("PUT", f"/v1/season-passes/{hall['kinds'][0]['kind_id']}", same, expect=(409,))["field"] == "season_id"
     )
     eventually(120, "the season is offered", lambda: path in holder.get("/events"))
     assert path in holder.get(hall["path"]) and path not in holder.get(later["path"])
@@ -268,4 +268,4 @@ def test_students_take_the_limited_seats_of_a_course_show(school):
     first.send(show["path"], "/shop/")
     eventually(120, "the first student has the link", lambda: show["join_url"] in first.get(show["path"]), 0.3)
     page = second.get(show["path"])
-    assert show["join_url"] not in page and "/waiting" in page
+    assert show["join_url"] not in page and "/waitlist" in page

@@ -93,7 +93,7 @@ def test_refunds_of_uneven_shares_add_up(school, tries):
     world, author, buyer = school.world, seller(school), add_person(school)
     world.gateway(
         "PUT",
-        f"/v1/codes/{uuid.uuid4()}",
+        f"/v1/promo-codes/{uuid.uuid4()}",
         {"code": "RUBLE", "less": {"currency": "RUB", "amount": "1"}, "product_id": tries},
     )
     page, form = f"/shop/{tries}?quantity=3&from=%3Dvk", f"/shop/{tries}/order"

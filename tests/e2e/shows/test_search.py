@@ -52,7 +52,7 @@ def test_each_identifier_finds_its_page(school, sale):
         ("Zhukovsky", "ticket", sale.ticket_path),
         ("рекурс", "event", sale.event_path),
         ("промокод", "page", "/admin/sales/codes"),
-        ("payment methods", "page", "/admin/sales/money"),
+        ("payment methods", "page", "/admin/sales/payment-methods"),
     ):
         assert path in search(school.seller, words).get(kind, []), words
     assert "Ярополк" in school.seller.get(sale.ticket_path)

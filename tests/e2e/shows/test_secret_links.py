@@ -77,7 +77,7 @@ class Owner:
     def page_with_link(self, prefix):
         lesson, team = f"/lessons/{self.lesson}", f"/admin/courses/{COURSE}/team"
         match prefix:
-            case "/take-ticket/":
+            case "/accept-ticket/":
                 return create_transfer_link(self.person, self.buy_ticket())
             case "/ticket-calendar/":
                 self.buy_ticket()
@@ -85,13 +85,13 @@ class Owner:
             case "/T/":
                 self.buy_ticket()
                 return self.person.get("/tickets")
-            case "/door/":
-                return self.send_as_author(f"/admin{self.show['path']}/doors", title=self.person.email)
+            case "/entrance/":
+                return self.send_as_author(f"/admin{self.show['path']}/entrances", title=self.person.email)
             case "/calendar/":
                 return self.send_as_author("/admin/calendar", what="renew")
             case "/invite/":
                 return self.send_as_author("/admin/guests/new-link", course=str(COURSE))
-            case "/invitation-to-team/":
+            case "/team-invitations/":
                 return self.send_as_author(team, f"{team}/invitations", **{"right-students": "on"})
             case "/play/":
                 self.unlock_lesson()
@@ -151,7 +151,7 @@ def owner(school, surroundings):
 def test_every_secret_route_declares_what_ends_it():
     assert {route.split("{")[0] for route in ROUTES} == set(DECLARED)
     outlive_sessions = {prefix for prefix, endings in DECLARED.items() if "sign-out" not in endings}
-    assert outlive_sessions == {"/T/", "/t/", "/app/posters/", "/billing/notices/"}
+    assert outlive_sessions == {"/T/", "/t/", "/app/posters/", "/billing/webhooks/"}
 
 
 @pytest.mark.parametrize(

@@ -41,8 +41,8 @@ def test_one_email_admits_the_buyer_and_another_the_friend(school, mailbox):
     (school.SCREENSHOTS / "tickets.eml").write_bytes(bought.as_bytes())
     assert_admits(bought, codes, f"5 июня {NEXT_YEAR} в 19:00 (Москва, UTC+3)", "Итого: 1\xa0000\xa0₽")
 
-    transfer = f"/tickets/{tickets[1]}/hand-over"
-    link = re.search(r"/take-ticket/\w+", anna.send(transfer, transfer))[0]
+    transfer = f"/tickets/{tickets[1]}/transfer"
+    link = re.search(r"/accept-ticket/\w+", anna.send(transfer, transfer))[0]
     friend.send(link, link)
     (received,) = eventually(120, "the friend has an email", lambda: mailbox[friend.email])
     assert_admits(received, [code_of(friend, tickets[1])], f"5 June {NEXT_YEAR} at 19:00 (Moscow, UTC+3)")

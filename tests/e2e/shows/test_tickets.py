@@ -137,7 +137,7 @@ def test_transfer_has_one_winner_and_invalidates_the_old_code(school, show, frie
     for page in ("hand-over", "name", "give-back"):
         assert " 404 " in expect_rejection(lambda: stranger.get(f"/tickets/{first}/{page}"))
     replaced, withdrawn = create_transfer_link(anna, first), create_transfer_link(anna, first)
-    anna.send(f"/tickets/{first}/hand-over", f"/tickets/{first}/keep")
+    anna.send(f"/tickets/{first}/transfer", f"/tickets/{first}/keep")
     assert all(" 404 " in expect_rejection(lambda: friend.get(link)) for link in (replaced, withdrawn))
 
     link = create_transfer_link(anna, first)
@@ -155,14 +155,14 @@ def test_transfer_has_one_winner_and_invalidates_the_old_code(school, show, frie
         "select why from tickets.v_admitted where show_id = %s and user_id = %s", show["show_id"], winner.id
     ) == [("ticket",)]
     assert " 404 " in expect_rejection(
-        lambda: anna.get(f"/tickets/{first}/give-back")
+        lambda: anna.get(f"/tickets/{first}/return")
     ) and "refund-request" not in anna.get(purchase)
     assert not any(link.split("/")[-1] in world.log(daemon) for daemon in ("web-gateway", "box-office"))
 
     link = create_transfer_link(anna, second)
     assert " 404 " in race_with_scan(world, second, lambda: friend.send(link, link))
     assert " 422 " in race_with_scan(world, first, lambda: return_ticket(winner, first))
-    assert "уже прошли" in winner.get(f"/tickets/{first}/give-back") and states(world, (first, second)) == ["valid"] * 2
+    assert "уже прошли" in winner.get(f"/tickets/{first}/return") and states(world, (first, second)) == ["valid"] * 2
 
 
 def test_transfer_refund_and_account_merge_by_the_api(school, show):
@@ -242,14 +242,14 @@ def test_cancelled_show_is_refunded_in_full_even_after_its_start(school):
     bought, unpaid = order_of(world, tickets[0]), order(slow, show)
     payment = payment_of(school, unpaid)
     world.sql("update tickets.shows set starts_at = now() where show_id = %s", show["show_id"])
-    assert "уже началось" in anna.get(f"/tickets/{tickets[0]}/give-back") and "refund-request" not in anna.get(
+    assert "уже началось" in anna.get(f"/tickets/{tickets[0]}/return") and "refund-request" not in anna.get(
         f"/purchases/{bought}"
     )
     backdate_payment(world, bought, 20)
     cancellation = f"/v1/shows/{show['show_id']}/cancellation"
     world.gateway("POST", cancellation, {"refund": False})
     assert "решает продавец" in anna.get(
-        f"/tickets/{tickets[0]}/give-back"
+        f"/tickets/{tickets[0]}/return"
     ), "the scale does not cut the price of a cancelled show"
     assert re.search(
         r"1\s000\s₽", re.search(r"По условиям[^<]*", anna.get(f"/purchases/{bought}"))[0]

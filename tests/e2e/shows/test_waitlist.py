@@ -13,7 +13,7 @@ from support.world import BOT_TOKEN, COURSE, call, eventually
 
 
 def waitlist_path(show, kind=0):
-    return f"/shop/{show['kinds'][kind]['kind_id']}/waiting"
+    return f"/shop/{show['kinds'][kind]['kind_id']}/waitlist"
 
 
 def offer_of(world, person):
@@ -58,7 +58,7 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     key = re.search(
         r"cgk_[\w-]{20,}", program.send("/profile/api-keys", "/profile/api-keys", name="line", **{"scope-me": "on"})
     )[0]
-    entry_path = f"/v1/me/waiting/{show['kinds'][0]['kind_id']}"
+    entry_path = f"/v1/me/waitlist/{show['kinds'][0]['kind_id']}"
     assert call(world.gateway_url, "PUT", entry_path, {}, key)[1]["error"] == "not_sold_out"
     buy(school, add_person(school, "Олег", "=Орлов"), show, quantity=2, came_by="vk")
     assert "под номером 1" in family.send(show["path"] + "?from=tg", waitlist_path(show), quantity="2")
@@ -83,7 +83,7 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     assert "Вы вышли из очереди" in single.send(f"/purchases/{offer}", waitlist_path(show, 1) + "/leave")
     assert "Свободно 1 место, а вам нужно 2" in family.get(waitlist_path(show))
     assert "Нужно больше мест?" in single.get(show["path"])
-    listed = world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waiting")
+    listed = world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waitlist")
     assert [(one["email"], one["reason"]) for one in listed["people"]] == [
         (family.email, "too_few_places"),
         (program.email, "too_few_places"),
@@ -92,21 +92,21 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     set_capacity(world, show, 4)
     offer = offer_of(world, family)
     assert "Держим для вас 2 места" in family.get(waitlist_path(show))
-    numbers = world.gateway("GET", f"/v1/shows/{show['show_id']}/numbers")
+    numbers = world.gateway("GET", f"/v1/shows/{show['show_id']}/analytics")
     assert [numbers[name] for name in ("sold", "held", "free", "waiting")] == [2, 2, 0, 1], numbers
     family.send(f"/purchases/{offer}", f"/purchases/{offer}/pay")
     pay(school, offer)
     assert [
-        one["place_in_line"] for one in call(world.gateway_url, "GET", "/v1/me/waiting", None, key)[1]["wishes"]
+        one["place_in_line"] for one in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["wishes"]
     ] == [1]
     assert world.sql(
         "select data ->> 'quantity' from accounts.v_personal_data where user_id = %s and data ? 'waits_for'", program.id
     ) == [("3",)]
     assert call(world.gateway_url, "DELETE", entry_path, None, key)[0] == 204
-    assert not world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waiting")["people"]
+    assert not world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waitlist")["people"]
     api = f"/v1/shows/{show['show_id']}"
-    eventually(120, "everybody has a ticket", lambda: world.gateway("GET", f"{api}/holders")["tickets"] == 4)
-    sources = world.gateway("GET", f"{api}/numbers")["sources"]
+    eventually(120, "everybody has a ticket", lambda: world.gateway("GET", f"{api}/attendees")["tickets"] == 4)
+    sources = world.gateway("GET", f"{api}/analytics")["sources"]
     assert [(one["came_by"], one["places"], one["paid"]) for one in sources] == [
         ("tg", 2, "1000.00"),
         ("vk", 2, "1000.00"),
@@ -116,20 +116,20 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
 def test_staff_read_analytics_and_attendees(school, sold_show):
     show = sold_show
     world, api, tab = school.world, f"/v1/shows/{show['show_id']}", f"/admin{show['path']}"
-    first = world.gateway("GET", f"{api}/holders?limit=3")
-    (last,) = world.gateway("GET", f"{api}/holders?cursor={first['next_cursor']}")["holders"]
+    first = world.gateway("GET", f"{api}/attendees?limit=3")
+    (last,) = world.gateway("GET", f"{api}/attendees?cursor={first['next_cursor']}")["holders"]
     assert (
         last["name"] == "Семён Волков"
-        and len(world.gateway("GET", f"{api}/holders?q=%D0%B2%D0%BE%D0%BB%D0%BA")["holders"]) == 2
+        and len(world.gateway("GET", f"{api}/attendees?q=%D0%B2%D0%BE%D0%BB%D0%BA")["holders"]) == 2
     )
     check_in(world, show, last["ticket_id"])
-    assert len(world.gateway("GET", f"{api}/holders?absent=true")["holders"]) == 3
+    assert len(world.gateway("GET", f"{api}/attendees?absent=true")["holders"]) == 3
 
     (order_id,) = world.sql(
         "select order_id::text from tickets.tickets where ticket_id = %s", first["holders"][0]["ticket_id"]
     )[0]
     world.gateway("POST", f"/v1/orders/{order_id}/refund", {"amount": "100", "reason": "A bad seat"})
-    numbers = world.gateway("GET", f"{api}/numbers")
+    numbers = world.gateway("GET", f"{api}/analytics")
     assert [(one["came_by"], one["places"], one["paid"], one["refunded"]) for one in numbers["sources"]] == [
         ("tg", 2, "1000.00", "0.00"),
         ("vk", 2, "1000.00", "100.00"),
@@ -151,7 +151,7 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
 
 
 def check_in(world, show, ticket_id):
-    world.gateway("POST", f"/v1/shows/{show['show_id']}/doors", {"title": "Вход"})
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/entrances", {"title": "Вход"})
     world.sql(
         "insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)"
         " select gen_random_uuid(), door_id, %s, true, now() from tickets.doors where show_id = %s",
@@ -176,18 +176,18 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     eventually(
         120,
         "the free ticket is there",
-        lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["tickets"] == 2,
+        lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["tickets"] == 2,
     )
     check_in(world, show, ticket)
     world.sql("update tickets.shows set ends_at = now() - interval '1 minute' where show_id = %s", show["show_id"])
-    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/holders")["absent_free"] == 1
+    assert world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["absent_free"] == 1
 
     next_show = add_show(school, kinds=(("Вход", "0", None),), places=2)
     for person in (guest, robot):
         buy(school, person, next_show)
     assert [
         one["free_places_missed"]
-        for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/holders")["holders"]
+        for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["holders"]
     ] == [0, 1]
     late.send(waitlist_path(next_show), waitlist_path(next_show))
     seller(school).send(f"/admin{next_show['path']}/cancel", f"/admin{next_show['path']}/cancel")
@@ -197,7 +197,7 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
 
 @pytest.mark.long("module-scenarios")
 def test_waitlist_and_attendees_in_the_browser(school, sold_show):
-    last = school.world.gateway("GET", f"/v1/shows/{sold_show['show_id']}/holders")["holders"][-1]
+    last = school.world.gateway("GET", f"/v1/shows/{sold_show['show_id']}/attendees")["holders"][-1]
     check_in(school.world, sold_show, last["ticket_id"])
     show = add_show(school, places=2)
     holder = add_person(school)

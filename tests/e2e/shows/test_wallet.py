@@ -75,7 +75,7 @@ def buy_four_tickets(school, anna, friend, hall):
     codes = [code_of(anna, ticket) for ticket in tickets]
     anna.send(f"/tickets/{tickets[1]}/name", "/tickets/", name="Борис Орлов")
     offer = re.search(
-        r"/take-ticket/\w+", anna.send(f"/tickets/{tickets[2]}/hand-over", f"/tickets/{tickets[2]}/hand-over")
+        r"/accept-ticket/\w+", anna.send(f"/tickets/{tickets[2]}/transfer", f"/tickets/{tickets[2]}/transfer")
     )[0]
     friend.send(offer, offer)
     world.sql(

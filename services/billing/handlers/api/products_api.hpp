@@ -1,4 +1,4 @@
-// /v1/sellers, /v1/products and /v1/codes; openapi.yaml describes them.
+// /v1/sellers, /v1/products and /v1/promo-codes; openapi.yaml describes them.
 #pragma once
 
 #include "handlers/context.hpp"

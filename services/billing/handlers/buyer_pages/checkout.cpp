@@ -84,7 +84,7 @@ http::response sold_out_page(const context& ctx, const visitor& who, const base:
     const std::string& title, const checkout_fields& entered)
 {
     const nlohmann::json data{{"title", title}, {"product_path", path_of_product(product_id)},
-        {"line_path", path_of_product(product_id) + "/waiting"}, {"quantity", entered.quantity},
+        {"line_path", path_of_product(product_id) + "/waitlist"}, {"quantity", entered.quantity},
         {"from", entered.came_by}};
     return to_response(ctx.pages.render_content("sold_out", data, reader_of(who)), 422);
 }

@@ -513,7 +513,7 @@ async::task<bool> needs_own_sign_in_method(const context& ctx, const visitor& wh
 
 http::response redirect_to_sign_in_setup(const std::string& next)
 {
-    return http::response::redirect("/profile/way-in?needed=1&next=" + base::percent_encode(next));
+    return http::response::redirect("/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
 // A buyer who returns from the provider wants the result at once, so we ask the provider. The page also polls

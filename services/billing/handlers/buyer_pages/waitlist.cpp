@@ -23,7 +23,7 @@ using texts::say;
 
 std::string path_of_waitlist(const base::uuid& product_id)
 {
-    return path_of_product(product_id) + "/waiting";
+    return path_of_product(product_id) + "/waitlist";
 }
 
 std::string waitlist_position_text(const site::page_translator& tr, const waitlist_entry& w)
@@ -179,12 +179,12 @@ std::vector<site::inner_route> waitlist_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/shop/{product}/waiting", by(waitlist_page)},
-        {"POST", "/shop/{product}/waiting", by(handle_join_waitlist)},
-        {"POST", "/shop/{product}/waiting/leave", by(handle_leave_waitlist)},
-        {"GET", "/v1/me/waiting", by(list_own_waitlists_route)},
-        {"PUT", "/v1/me/waiting/{product_id}", by(join_waitlist_route)},
-        {"DELETE", "/v1/me/waiting/{product_id}", by(leave_waitlist_route)},
+        {"GET", "/shop/{product}/waitlist", by(waitlist_page)},
+        {"POST", "/shop/{product}/waitlist", by(handle_join_waitlist)},
+        {"POST", "/shop/{product}/waitlist/leave", by(handle_leave_waitlist)},
+        {"GET", "/v1/me/waitlist", by(list_own_waitlists_route)},
+        {"PUT", "/v1/me/waitlist/{product_id}", by(join_waitlist_route)},
+        {"DELETE", "/v1/me/waitlist/{product_id}", by(leave_waitlist_route)},
     };
 }
 

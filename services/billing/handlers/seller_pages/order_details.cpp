@@ -324,7 +324,7 @@ async::task<http::response> render_order_page(
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
     w.links.add_to(data, o.user_id, o.email);
     if (!w.is_buyer_deleted && !o.is_given && rights_of(who, site::right::students).can_edit_any())
-        data["write_path"] = "/admin/write?student=" + base::to_string(o.user_id);
+        data["write_path"] = "/admin/new-message?student=" + base::to_string(o.user_id);
     data["total"] = o.is_given ? std::string() : format_price(presenter, o.total);
     if (o.full_price.parts != o.total.parts && !o.is_given)
         data["full_price"] = presenter.money_text(o.full_price);

@@ -113,7 +113,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
                 {"level", format_stock_level(tr, levels[p.product_id])},
                 {"size", own.empty() ? std::string() : format_content_summary(tr, own, p.title)},
                 {"is_awaited", std::ranges::count(awaited, p.product_id) > 0},
-                {"waiting_path", path_of_product_editor(p.product_id) + "/waiting"},
+                {"waiting_path", path_of_product_editor(p.product_id) + "/waitlist"},
                 {"is_on_sale", p.state == "on_sale"}});
     }
     data["any_withdrawn"] = !data["withdrawn"].empty();

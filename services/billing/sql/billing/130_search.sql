@@ -46,6 +46,6 @@ create or replace view v_staff_pages as
     union all select '/admin/sales/subscriptions', 'Subscriptions' as page_name
     union all select '/admin/sales/products', 'Products' as page_name
     union all select '/admin/sales/codes', 'Promo codes' as page_name
-    union all select '/admin/sales/money', 'Payment methods' as page_name
+    union all select '/admin/sales/payment-methods', 'Payment methods' as page_name
     union all select '/admin/sales/terms', 'Seller details and terms' as page_name
-    union all select '/admin/sales/entries', 'Ledger' as page_name;
+    union all select '/admin/sales/ledger', 'Ledger' as page_name;

@@ -11,7 +11,7 @@ std::string derive_scanner_secret(const base::keyring& keys, const base::uuid& e
 
 std::string scanner_link_path(const base::keyring& keys, const base::uuid& entrance_id)
 {
-    return "/door/" + derive_scanner_secret(keys, entrance_id);
+    return "/entrance/" + derive_scanner_secret(keys, entrance_id);
 }
 
 } // namespace coursegate::box_office

@@ -11,7 +11,7 @@ namespace coursegate::box_office {
 // Returns the same secret for an entrance at each call.
 std::string derive_scanner_secret(const base::keyring& keys, const base::uuid& entrance_id);
 
-// Returns "/door/<secret>".
+// Returns "/entrance/<secret>".
 std::string scanner_link_path(const base::keyring& keys, const base::uuid& entrance_id);
 
 } // namespace coursegate::box_office

@@ -142,7 +142,7 @@ async::task<http::response> handle_add_entrance(
     auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
     if (!error.empty())
         co_return co_await render_check_in_page(ctx, request, who, std::move(error));
-    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/doors");
+    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/entrances");
 }
 
 async::task<http::response> handle_revoke_scanner_link(
@@ -155,7 +155,7 @@ async::task<http::response> handle_revoke_scanner_link(
         revoke_scanner_link(tx, who.as_actor(request), lock_editable_show(tx, who, show_id), entrance_id);
     };
     co_await ctx.db.transact(body);
-    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/doors");
+    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/entrances");
 }
 
 async::task<http::response> list_entrances_route(
@@ -211,12 +211,12 @@ std::vector<site::inner_route> check_in_admin_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/events/{id}/doors", by(check_in_page)},
-        {"POST", "/admin/events/{id}/doors", by(handle_add_entrance)},
-        {"POST", "/admin/events/{id}/doors/{door_id}/end", by(handle_revoke_scanner_link)},
-        {"GET", "/v1/shows/{show_id}/doors", by(list_entrances_route)},
-        {"POST", "/v1/shows/{show_id}/doors", by(add_entrance_route)},
-        {"DELETE", "/v1/shows/{show_id}/doors/{door_id}", by(revoke_scanner_link_route)},
+        {"GET", "/admin/events/{id}/entrances", by(check_in_page)},
+        {"POST", "/admin/events/{id}/entrances", by(handle_add_entrance)},
+        {"POST", "/admin/events/{id}/entrances/{door_id}/end", by(handle_revoke_scanner_link)},
+        {"GET", "/v1/shows/{show_id}/entrances", by(list_entrances_route)},
+        {"POST", "/v1/shows/{show_id}/entrances", by(add_entrance_route)},
+        {"DELETE", "/v1/shows/{show_id}/entrances/{door_id}", by(revoke_scanner_link_route)},
     };
 }
 

@@ -168,11 +168,11 @@ std::vector<site::inner_route> scanner_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/door/{secret_door}", by(scanner_page)},
-        {"POST", "/door/{secret_door}", by(scanner_page)},
-        {"GET", "/door/{secret_door}/reader.js", by(qr_worker_script)},
-        {"GET", "/door/{secret_door}/list", by(offline_ticket_list_route)},
-        {"POST", "/door/{secret_door}/scans", by(upload_scans_route),
+        {"GET", "/entrance/{secret_door}", by(scanner_page)},
+        {"POST", "/entrance/{secret_door}", by(scanner_page)},
+        {"GET", "/entrance/{secret_door}/reader.js", by(qr_worker_script)},
+        {"GET", "/entrance/{secret_door}/list", by(offline_ticket_list_route)},
+        {"POST", "/entrance/{secret_door}/scans", by(upload_scans_route),
             [&ctx](http::request& request) { return is_valid_scanner_link(ctx, request); }},
     };
 }

@@ -107,7 +107,7 @@ std::vector<site::inner_route> analytics_routes(const context& ctx)
     const auto by = site::with_context(ctx);
     return {
         {"GET", "/admin/events/{id}", by(overview_page)},
-        {"GET", "/v1/shows/{show_id}/numbers", by(get_analytics_route)},
+        {"GET", "/v1/shows/{show_id}/analytics", by(get_analytics_route)},
     };
 }
 

@@ -245,7 +245,7 @@ std::vector<site::inner_route> attendee_routes(const context& ctx)
         {"GET", "/admin/events/{id}/people", by(attendees_page)},
         {"POST", "/admin/events/{id}/people/{ticket_id}/check-in", by(handle_manual_check_in)},
         {"POST", "/admin/events/{id}/people/{ticket_id}/undo-check-in", by(handle_manual_check_in)},
-        {"GET", "/v1/shows/{show_id}/holders", by(list_attendees_route)},
+        {"GET", "/v1/shows/{show_id}/attendees", by(list_attendees_route)},
     };
 }
 

@@ -15,7 +15,7 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr const char* seasons_path = "/admin/events/seasons";
+constexpr const char* seasons_path = "/admin/events/season-passes";
 
 struct season_form_values
 {
@@ -195,9 +195,9 @@ std::vector<site::inner_route> season_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {{"GET", seasons_path, by(seasons_page)}, {"POST", seasons_path, by(handle_save_season)},
-        {"GET", "/v1/seasons", by(list_seasons_route)},
-        {"PUT", "/v1/seasons/{season_id}", by(put_season_route)},
-        {"GET", "/v1/me/seasons", by(own_seasons_route)}};
+        {"GET", "/v1/season-passes", by(list_seasons_route)},
+        {"PUT", "/v1/season-passes/{season_id}", by(put_season_route)},
+        {"GET", "/v1/me/season-passes", by(own_seasons_route)}};
 }
 
 } // namespace coursegate::box_office

@@ -143,7 +143,7 @@ async::task<http::response> handle_return_ticket(
     action_outcome after;
     after.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
     if (after.error.empty())
-        co_return http::response::redirect("/tickets/" + base::to_string(ticket_id) + "/give-back");
+        co_return http::response::redirect("/tickets/" + base::to_string(ticket_id) + "/return");
     co_return co_await render_action_page(ctx, request, who, "ticket_return", after);
 }
 
@@ -196,15 +196,15 @@ std::vector<site::inner_route> ticket_action_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/tickets/{id}/hand-over", action_page_handler(ctx, "ticket_transfer")},
-        {"POST", "/tickets/{id}/hand-over", by(handle_create_transfer)},
+        {"GET", "/tickets/{id}/transfer", action_page_handler(ctx, "ticket_transfer")},
+        {"POST", "/tickets/{id}/transfer", by(handle_create_transfer)},
         {"POST", "/tickets/{id}/keep", by(handle_cancel_transfer)},
         {"GET", "/tickets/{id}/name", action_page_handler(ctx, "ticket_name")},
         {"POST", "/tickets/{id}/name", by(handle_set_attendee_name)},
-        {"GET", "/tickets/{id}/give-back", action_page_handler(ctx, "ticket_return")},
-        {"POST", "/tickets/{id}/give-back", by(handle_return_ticket)},
-        {"GET", "/take-ticket/{secret_offer}", by(accept_transfer_page)},
-        {"POST", "/take-ticket/{secret_offer}", by(handle_accept_transfer)},
+        {"GET", "/tickets/{id}/return", action_page_handler(ctx, "ticket_return")},
+        {"POST", "/tickets/{id}/return", by(handle_return_ticket)},
+        {"GET", "/accept-ticket/{secret_offer}", by(accept_transfer_page)},
+        {"POST", "/accept-ticket/{secret_offer}", by(handle_accept_transfer)},
     };
 }
 

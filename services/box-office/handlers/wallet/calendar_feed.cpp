@@ -92,7 +92,7 @@ async::task<http::response> serve_calendar_feed(const context& ctx, http::reques
 
 http::response redirect_to_sign_in_setup(const std::string& next)
 {
-    return http::response::redirect("/profile/way-in?needed=1&next=" + base::percent_encode(next));
+    return http::response::redirect("/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
 site::calendar_event calendar_event_of(const context& ctx, const show& s, const texts::localizer& tr)

@@ -82,7 +82,7 @@ create or replace view v_listings as
     from sold_kinds
     union all -- a season pass may admit to a venue, so Stars don't buy it
     select kind_id, course_id, title, about, currency, amount, season, is_on, null, null, true, 1, null, '/events', null,
-        false, '/admin/events/seasons', null
+        false, '/admin/events/season-passes', null
     from kinds where season is not null;
 
 -- `show_changed` signals that a row has changed. Drafts and the link of an online show are excluded.

@@ -14,4 +14,4 @@ create or replace view v_search_results as
         t.holder_id, t.ticket_id, t.number::text, t.name_key
     from tickets t join shows s using (show_id) where t.state = 'valid';
 
-create or replace view v_staff_pages as select '/admin/events/seasons' as path, 'Season passes' as page_name;
+create or replace view v_staff_pages as select '/admin/events/season-passes' as path, 'Season passes' as page_name;

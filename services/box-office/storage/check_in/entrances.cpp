@@ -69,7 +69,7 @@ constexpr db::statement select_invalid_entries{"doors.wrong_entries", R"(
 
 std::string entrance_audit_target(const show& s, const base::uuid& entrance_id)
 {
-    return "course/" + std::to_string(s.course_id) + "/door/" + base::to_string(entrance_id);
+    return "course/" + std::to_string(s.course_id) + "/entrance/" + base::to_string(entrance_id);
 }
 
 } // namespace

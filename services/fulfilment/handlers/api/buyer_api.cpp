@@ -111,8 +111,8 @@ std::vector<site::inner_route> buyer_api_routes(const context& ctx)
     const auto by = site::with_context(ctx);
     return {
         {"GET", "/v1/me/packages", by(own_packages_route)},
-        {"GET", "/v1/me/units", by(list_submissions_route)},
-        {"POST", "/v1/me/units", by(create_submission_route)},
+        {"GET", "/v1/me/submissions", by(list_submissions_route)},
+        {"POST", "/v1/me/submissions", by(create_submission_route)},
     };
 }
 

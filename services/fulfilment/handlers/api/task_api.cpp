@@ -209,7 +209,7 @@ std::vector<site::inner_route> task_api_routes(const context& ctx)
         {"GET", "/v1/tasks/statistics", by(task_statistics_route)},
         {"GET", "/v1/tasks/{task_id}", by(get_task_route)},
         {"GET", "/v1/tasks/{task_id}/file", by(download_task_file_route)},
-        {"POST", "/v1/tasks/{task_id}/send-back", by(requeue_task_route)},
+        {"POST", "/v1/tasks/{task_id}/retry", by(requeue_task_route)},
         {"POST", "/v1/tasks/{task_id}/cancel", by(cancel_task_route)},
 
         {"GET", "/v1/packages", by(list_packages_route)},

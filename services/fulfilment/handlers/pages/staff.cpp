@@ -208,7 +208,7 @@ std::vector<site::inner_route> staff_page_routes(const context& ctx)
         {"GET", "/admin/work/tasks/{id}/file", by(download_task_file)},
         {"POST", "/admin/work/tasks/{id}/take", by(handle_claim_task)},
         {"POST", "/admin/work/tasks/{id}/result", by(handle_task_result)},
-        {"POST", "/admin/work/tasks/{id}/send-back", by(handle_requeue_task)},
+        {"POST", "/admin/work/tasks/{id}/retry", by(handle_requeue_task)},
         {"POST", "/admin/work/tasks/{id}/cancel", by(handle_cancel_task)},
         {"GET", "/admin/work/packages", by(packages_page)},
         {"GET", "/admin/work/new-package", by(new_package_page)},

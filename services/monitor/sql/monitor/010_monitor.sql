@@ -18,7 +18,7 @@ create or replace view v_entitlements as
 
 -- An outage concerns every author, so Today shows it.
 create or replace view v_today as
-    select 'outages' as kind, null::bigint[] as courses, began_at as since, '/admin/trouble' as path,
+    select 'outages' as kind, null::bigint[] as courses, began_at as since, '/admin/problems' as path,
            null::text as currency, null::bigint as amount, null::text as title, null::text as time_zone, false as is_at_venue
     from outages where ended_at is null;
 

@@ -72,7 +72,7 @@ async::task<void> send_approval_reminders(db::pool& db)
 
 void register_approval(wiring& w)
 {
-    w.add({{"GET", "/v1/posts/{id}/look", site::with_context(w.ctx)(get_preview_route)}});
+    w.add({{"GET", "/v1/posts/{id}/preview", site::with_context(w.ctx)(get_preview_route)}});
     w.daemon.run_periodically(std::chrono::seconds(5), "ask-for-approvals",
         [&db = w.ctx.db] { return send_approval_reminders(db); });
 }

@@ -151,10 +151,10 @@ std::vector<site::inner_route> attempt_api_routes(const context& ctx)
     return {
         {"GET", "/v1/me/exams", by(own_exams_route)},
         {"GET", "/v1/me/exams/{id}", by(own_exam_route)},
-        {"POST", "/v1/me/exams/{id}/sittings", by(start_attempt_route)},
-        {"GET", "/v1/me/sittings/{id}", by(own_attempt_route)},
-        {"PUT", "/v1/me/sittings/{id}/answers/{nth}", by(put_answer_route)},
-        {"POST", "/v1/me/sittings/{id}/hand-in", by(submit_attempt_route)},
+        {"POST", "/v1/me/exams/{id}/attempts", by(start_attempt_route)},
+        {"GET", "/v1/me/attempts/{id}", by(own_attempt_route)},
+        {"PUT", "/v1/me/attempts/{id}/answers/{nth}", by(put_answer_route)},
+        {"POST", "/v1/me/attempts/{id}/submit", by(submit_attempt_route)},
     };
 }
 

@@ -117,7 +117,7 @@ site::page_part render_attempt(const context& ctx, const visitor& who, const exa
     const auto answered = std::ranges::count_if(questions, [](const auto& q) { return !q.given.empty(); });
     auto data = attempt_timer_json(s);
     data.update({{"exam_title", t.settings.title}, {"path", student_exam_path(t.settings.exam_id)},
-        {"is_trial", s.is_trial}, {"sitting_path", "/sittings/" + base::to_string(s.sitting_id)},
+        {"is_trial", s.is_trial}, {"sitting_path", "/attempts/" + base::to_string(s.sitting_id)},
         {"now_ms", now_ms}, {"minutes", s.ms_left / 60'000}, {"moment", tr.format_event_time(s.ends_at)},
         {"answered", answered}, {"of", s.question_count}, {"is_complete", answered == s.question_count},
         {"was_overtaken", was_overtaken}, {"longest", max_answer_length}});
@@ -262,9 +262,9 @@ std::vector<site::inner_route> attempt_page_routes(const context& ctx)
     return {
         {"GET", "/exams/{id}", by(student_exam_page)},
         {"POST", "/exams/{id}/start", by(handle_start_attempt)},
-        {"POST", "/sittings/{id}/answers", by(handle_save_answer)},
-        {"POST", "/sittings/{id}/clock", by(handle_timer_sync)},
-        {"POST", "/sittings/{id}/hand-in", by(handle_submit_attempt)},
+        {"POST", "/attempts/{id}/answers", by(handle_save_answer)},
+        {"POST", "/attempts/{id}/clock", by(handle_timer_sync)},
+        {"POST", "/attempts/{id}/submit", by(handle_submit_attempt)},
     };
 }
 

@@ -315,7 +315,7 @@ async::task<http::response> redirect_to_first_design(
         if (!course || std::ranges::find(one.courses, *course) != one.courses.end())
             co_return http::response::redirect(design_editor_path(one.design_id));
     co_return http::response::redirect(
-        "/admin/rewards/new-design" + (course ? "?course=" + std::to_string(*course) : ""));
+        "/admin/rewards/new-template" + (course ? "?course=" + std::to_string(*course) : ""));
 }
 
 // The button `what` is "preview", "save" or "on". If more people would get the certificate than the page has
@@ -437,14 +437,14 @@ std::vector<site::inner_route> design_page_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/rewards/new-design", by(new_design_page)},
-        {"GET", "/admin/rewards/designs", by(redirect_to_first_design)},
-        {"GET", "/admin/rewards/designs/{id}", by(design_editor_page)},
-        {"POST", "/admin/rewards/designs/{id}", by(handle_save_design)},
-        {"GET", "/admin/rewards/designs/{id}/sample.pdf", by(download_sample_pdf)},
-        {"POST", "/admin/rewards/designs/{id}/signature", by(handle_signature_upload)},
-        {"POST", "/admin/rewards/designs/{id}/off", by(handle_disable_design)},
-        {"POST", "/admin/rewards/designs/{id}/delete", by(handle_delete_design)},
+        {"GET", "/admin/rewards/new-template", by(new_design_page)},
+        {"GET", "/admin/rewards/templates", by(redirect_to_first_design)},
+        {"GET", "/admin/rewards/templates/{id}", by(design_editor_page)},
+        {"POST", "/admin/rewards/templates/{id}", by(handle_save_design)},
+        {"GET", "/admin/rewards/templates/{id}/sample.pdf", by(download_sample_pdf)},
+        {"POST", "/admin/rewards/templates/{id}/signature", by(handle_signature_upload)},
+        {"POST", "/admin/rewards/templates/{id}/off", by(handle_disable_design)},
+        {"POST", "/admin/rewards/templates/{id}/delete", by(handle_delete_design)},
     };
 }
 

@@ -168,15 +168,15 @@ std::vector<site::inner_route> certificate_admin_api_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/v1/certificate-designs", by(list_designs_route)},
-        {"GET", "/v1/certificate-designs/{id}", by(get_design_route)},
-        {"PUT", "/v1/certificate-designs/{id}", by(put_design_route)},
-        {"DELETE", "/v1/certificate-designs/{id}", by(delete_design_route)},
-        {"PUT", "/v1/certificate-designs/{id}/signature", by(put_signature_route)},
+        {"GET", "/v1/certificate-templates", by(list_designs_route)},
+        {"GET", "/v1/certificate-templates/{id}", by(get_design_route)},
+        {"PUT", "/v1/certificate-templates/{id}", by(put_design_route)},
+        {"DELETE", "/v1/certificate-templates/{id}", by(delete_design_route)},
+        {"PUT", "/v1/certificate-templates/{id}/signature", by(put_signature_route)},
         {"GET", "/v1/certificates", by(list_holders_route)},
         {"GET", "/v1/certificates/{id}", by(get_holder_route)},
         {"PUT", "/v1/certificates/{id}/name", by(certificate_action_route)},
-        {"POST", "/v1/certificates/{id}/withdraw", by(certificate_action_route)},
+        {"POST", "/v1/certificates/{id}/revoke", by(certificate_action_route)},
         {"POST", "/v1/certificates/{id}/restore", by(certificate_action_route)},
     };
 }

@@ -275,7 +275,7 @@ async::task<http::response> handle_certificate_action(
 
 std::string certificate_action_field(const http::request& request)
 {
-    return request.path.ends_with("/name") ? "name" : request.path.ends_with("/withdraw") ? "reason" : "";
+    return request.path.ends_with("/name") ? "name" : request.path.ends_with("/revoke") ? "reason" : "";
 }
 
 void apply_certificate_action(db::transaction& tx, const context& ctx, const visitor& who,
@@ -299,7 +299,7 @@ std::vector<site::inner_route> holder_list_routes(const context& ctx)
         {"GET", "/admin/rewards/csv", by(export_holders_csv)},
         {"GET", "/admin/rewards/certificates/{id}", by(holder_details_page)},
         {"POST", "/admin/rewards/certificates/{id}/name", by(handle_certificate_action)},
-        {"POST", "/admin/rewards/certificates/{id}/withdraw", by(handle_certificate_action)},
+        {"POST", "/admin/rewards/certificates/{id}/revoke", by(handle_certificate_action)},
         {"POST", "/admin/rewards/certificates/{id}/restore", by(handle_certificate_action)},
     };
 }

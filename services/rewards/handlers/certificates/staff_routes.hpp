@@ -14,10 +14,10 @@ std::vector<site::inner_route> certificate_admin_api_routes(const context& ctx);
 
 inline std::string design_editor_path(const base::uuid& design_id)
 {
-    return "/admin/rewards/designs/" + base::to_string(design_id);
+    return "/admin/rewards/templates/" + base::to_string(design_id);
 }
 
-// The one field that a change of a certificate sends: "name" to …/name, "reason" to …/withdraw, and none (empty)
+// The one field that a change of a certificate sends: "name" to …/name, "reason" to …/revoke, and none (empty)
 // to …/restore.
 std::string certificate_action_field(const http::request& request);
 // Checks the permission, and makes the change that `field` stands for. Throws site::request_error.

@@ -287,10 +287,10 @@ std::vector<site::inner_route> exam_author_api_routes(const context& ctx)
         {"POST", "/v1/exams/{id}/imports", by(import_questions_route)},
         {"GET", "/v1/exams/{id}/stepik", by(list_stepik_steps_route)},
         {"POST", "/v1/exams/{id}/stepik", by(request_stepik_steps_route)},
-        {"POST", "/v1/exams/{id}/stepik/take", by(import_steps_route)},
+        {"POST", "/v1/exams/{id}/stepik/import", by(import_steps_route)},
         {"GET", "/v1/exams/{id}/statistics", by(exam_statistics_route)},
-        {"GET", "/v1/exams/{id}/takers", by(exam_results_route)},
-        {"POST", "/v1/exams/{id}/takers/{user}/tries", by(grant_attempt_route)},
+        {"GET", "/v1/exams/{id}/participants", by(exam_results_route)},
+        {"POST", "/v1/exams/{id}/participants/{user}/extra-attempts", by(grant_attempt_route)},
     };
 }
 

@@ -225,7 +225,7 @@ std::vector<site::inner_route> question_import_routes(const context& ctx)
         {"POST", "/admin/rewards/exams/{id}/paste", by(handle_paste_questions)},
         {"GET", "/admin/rewards/exams/{id}/stepik", by(stepik_import_page)},
         {"POST", "/admin/rewards/exams/{id}/stepik", by(handle_request_stepik_steps)},
-        {"POST", "/admin/rewards/exams/{id}/stepik/take", by(handle_import_stepik_steps)},
+        {"POST", "/admin/rewards/exams/{id}/stepik/import", by(handle_import_stepik_steps)},
     };
 }
 

@@ -75,7 +75,7 @@ async::task<http::response> handle_grant_attempt(
     f.reject_unread_fields();
     site::query_reader query(request);
     const auto back_url =
-        "/takers" + list_query(query.text("student", site::validate_uuid), query.offset()) + "&given=1";
+        "/participants" + list_query(query.text("student", site::validate_uuid), query.offset()) + "&given=1";
     const auto by = who.as_actor(request);
     std::string path;
     auto body = [&](db::transaction& tx) {
@@ -96,8 +96,8 @@ std::vector<site::inner_route> exam_results_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/rewards/exams/{id}/takers", by(exam_results_page)},
-        {"POST", "/admin/rewards/exams/{id}/takers/{user}/tries", by(handle_grant_attempt)},
+        {"GET", "/admin/rewards/exams/{id}/participants", by(exam_results_page)},
+        {"POST", "/admin/rewards/exams/{id}/participants/{user}/extra-attempts", by(handle_grant_attempt)},
     };
 }
 

@@ -257,7 +257,7 @@ std::vector<site::inner_route> api_routes(const context& ctx)
         {"GET", "/v1/gifts/purchases", by(list_purchases_route)},
         {"POST", "/v1/gifts/purchases", by(send_gifts_route)},
         {"POST", "/v1/gifts/skips", by(skip_gifts_route)},
-        {"GET", "/v1/gifts/sightings", by(catalog_changes_route)},
+        {"GET", "/v1/gifts/catalog-changes", by(catalog_changes_route)},
         {"PUT", "/v1/gifts/rules/{id}", by(save_rule_route)},
         {"DELETE", "/v1/gifts/rules/{id}", by(delete_rule_route)},
         {"POST", "/v1/gifts/backtests", by(backtest_rule_route)},

@@ -77,7 +77,7 @@ async::task<http::response> handle_leaderboard_opt_out(
     const bool is_hidden = parse_yes_no_form(request, "hidden");
     auto body = [&](db::transaction& tx) { set_leaderboard_opt_out(tx, who.user_id, course_id, is_hidden); };
     co_await ctx.db.transact(body);
-    co_return http::response::redirect("/place");
+    co_return http::response::redirect("/leaderboard");
 }
 
 async::task<http::response> leaderboard_settings_page(const context& ctx, http::request&, const visitor& who)
@@ -107,7 +107,7 @@ async::task<http::response> handle_toggle_leaderboard(
         set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_on);
     };
     co_await ctx.db.transact(body);
-    co_return http::response::redirect("/admin/rewards/places");
+    co_return http::response::redirect("/admin/rewards/leaderboards");
 }
 
 async::task<http::response> own_ranks_route(const context& ctx, http::request&, const visitor& who)
@@ -154,14 +154,14 @@ std::vector<site::inner_route> leaderboard_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/place", by(leaderboard_page)},
-        {"POST", "/place/{course_id}", by(handle_leaderboard_opt_out)},
-        {"GET", "/admin/rewards/places", by(leaderboard_settings_page)},
-        {"POST", "/admin/rewards/places/{course_id}", by(handle_toggle_leaderboard)},
-        {"GET", "/v1/me/places", by(own_ranks_route)},
-        {"PUT", "/v1/me/places/{course_id}", by(leaderboard_opt_out_route)},
-        {"GET", "/v1/places", by(leaderboard_settings_route)},
-        {"PUT", "/v1/places/{course_id}", by(toggle_leaderboard_route)},
+        {"GET", "/leaderboard", by(leaderboard_page)},
+        {"POST", "/leaderboard/{course_id}", by(handle_leaderboard_opt_out)},
+        {"GET", "/admin/rewards/leaderboards", by(leaderboard_settings_page)},
+        {"POST", "/admin/rewards/leaderboards/{course_id}", by(handle_toggle_leaderboard)},
+        {"GET", "/v1/me/leaderboards", by(own_ranks_route)},
+        {"PUT", "/v1/me/leaderboards/{course_id}", by(leaderboard_opt_out_route)},
+        {"GET", "/v1/leaderboards", by(leaderboard_settings_route)},
+        {"PUT", "/v1/leaderboards/{course_id}", by(toggle_leaderboard_route)},
     };
 }
 

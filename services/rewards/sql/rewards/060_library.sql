@@ -58,4 +58,4 @@ create or replace view v_library_items as
         union all select user_id, 'certificates', null, null, '/certificates', null from v_certificates
         union all select b.user_id, 'certificates', null, null, '/certificates', null -- bought before it is earned
             from accounts.v_bought_goods b join designs d on d.design_id = b.item_id
-        union all select user_id, 'leaderboard', null, null, '/place', null from standings where user_id is not null) items;
+        union all select user_id, 'leaderboard', null, null, '/leaderboard', null from standings where user_id is not null) items;

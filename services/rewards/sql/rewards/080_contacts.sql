@@ -12,7 +12,7 @@ create or replace view v_contact_activity as
         union all select s.user_id, 'exam', array[e.course_id], false, e.title, null,
             case when bool_or(s.is_passed) then 'Exam passed' when bool_or(s.handed_in_at is null) then 'Exam in progress'
                 else 'Exam not passed' end as note,
-            '/admin/rewards/exams/' || e.exam_id || '/takers', max(s.started_at), null, null
+            '/admin/rewards/exams/' || e.exam_id || '/participants', max(s.started_at), null, null
         from sittings s join exams e using (exam_id) where not s.is_trial group by s.user_id, e.exam_id
         union all select p.user_id, 'gift', b.courses || p.courses, true, p.emoji, null,
             case when p.state = 'done' then 'Gift sent' when p.state in ('asked', 'unknown') then 'Sending gift'

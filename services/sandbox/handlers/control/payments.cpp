@@ -395,7 +395,7 @@ std::vector<http::route> payment_routes(world& w, payment_webhooks& webhooks)
 {
     static const std::vector<control_route> all{
         {"GET", "payments", list_all_payments},
-        {"GET", "payments/notices", list_webhook_deliveries},
+        {"GET", "payments/webhooks", list_webhook_deliveries},
         {"GET", "payments/shops", list_shops},
         {"PUT", "payments/yookassa", set_yookassa_shop},
         {"PUT", "payments/stripe", set_stripe_account},

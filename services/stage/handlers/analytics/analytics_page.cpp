@@ -218,9 +218,9 @@ async::task<http::response> stream_analytics_route(
 void wire_analytics(wiring& w)
 {
     const auto by = site::with_context(w.ctx);
-    w.add({{"GET", "/admin/events/{id}/live/numbers", by(stream_analytics_page)},
-        {"GET", "/admin/events/{id}/live/numbers/csv", by(export_minutes_csv)},
-        {"GET", "/v1/streams/{show_id}/numbers", by(stream_analytics_route)}});
+    w.add({{"GET", "/admin/events/{id}/live/analytics", by(stream_analytics_page)},
+        {"GET", "/admin/events/{id}/live/analytics/csv", by(export_minutes_csv)},
+        {"GET", "/v1/streams/{show_id}/analytics", by(stream_analytics_route)}});
     w.add(viewer_list_routes(w.ctx));
     w.add(rating_routes(w.ctx));
     w.daemon.run_periodically(std::chrono::hours(1), "purge-numbers",

@@ -62,7 +62,7 @@ nlohmann::json tip_form_data(db::transaction& tx, const stream& s, const visitor
     const auto obstacles = load_tip_restrictions(tx, s.show_id, who.user_id);
     if (choices.empty() || obstacles.is_banned)
         return nullptr;
-    return {{"action", s.viewer_page_path() + "/thanks"}, {"choices", choices},
+    return {{"action", s.viewer_page_path() + "/tips"}, {"choices", choices},
         {"is_closed", obstacles.is_closed}};
 }
 
@@ -202,9 +202,9 @@ void add_offer_data(db::transaction& tx, const context& ctx, const stream& s, co
 std::vector<site::inner_route> viewer_sales_routes(const context& ctx)
 {
     const auto by = site::with_context(ctx);
-    return {{"POST", "/live/{id}/thanks", by(handle_tip_form)},
+    return {{"POST", "/live/{id}/tips", by(handle_tip_form)},
         {"GET", "/v1/me/streams/{show_id}/offer", by(viewer_offer_route)},
-        {"POST", "/v1/me/streams/{show_id}/thanks", by(prepare_tip_route)}};
+        {"POST", "/v1/me/streams/{show_id}/tips", by(prepare_tip_route)}};
 }
 
 } // namespace coursegate::stage

@@ -222,8 +222,8 @@ std::vector<site::inner_route> broadcast_api_routes(const site_context& ctx)
         {"POST", "/v1/broadcast-previews", by(preview_broadcast_route)},
         {"GET", "/v1/broadcasts/{id}", by(get_broadcast_route)},
         {"POST", "/v1/broadcasts/{id}/stop", by(stop_broadcast_route)},
-        {"GET", "/v1/automatic-letters/{course_id}", by(automated_messages_route)},
-        {"PUT", "/v1/automatic-letters/{course_id}", by(put_automated_message_route)},
+        {"GET", "/v1/automated-messages/{course_id}", by(automated_messages_route)},
+        {"PUT", "/v1/automated-messages/{course_id}", by(put_automated_message_route)},
     };
 }
 

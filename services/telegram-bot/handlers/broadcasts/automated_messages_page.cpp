@@ -109,7 +109,7 @@ async::task<http::response> handle_automation_form(
     if (!sent.error.empty())
         co_return co_await show_automated_messages(ctx, who, a.course_id, sent);
     co_return http::response::redirect(
-        "/admin/automatic-letters?course=" + std::to_string(a.course_id) + "#" + sent.values.occasion);
+        "/admin/automated-messages?course=" + std::to_string(a.course_id) + "#" + sent.values.occasion);
 }
 
 } // namespace
@@ -118,8 +118,8 @@ std::vector<site::inner_route> automation_routes(const site_context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/automatic-letters", by(automated_messages_page)},
-        {"POST", "/admin/automatic-letters", by(handle_automation_form)},
+        {"GET", "/admin/automated-messages", by(automated_messages_page)},
+        {"POST", "/admin/automated-messages", by(handle_automation_form)},
     };
 }
 

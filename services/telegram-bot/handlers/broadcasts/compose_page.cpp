@@ -65,7 +65,7 @@ nlohmann::json audience_chips(
         return out; // the author comes from a list, which has chosen
     for (const auto& a : all)
         out.push_back({{"chip", audience_title(v, a)}, {"chosen", a == chosen},
-            {"path", "/admin/write?audience=" + to_string(a) +
+            {"path", "/admin/new-message?audience=" + to_string(a) +
                          "&course=" + base::percent_encode(submitted.course)}});
     return out;
 }
@@ -213,7 +213,7 @@ async::task<http::response> handle_compose_form(
         state.time_error = error.sentence;
     if (!error.empty() || state.has_changed)
         co_return co_await render_compose_form(ctx, who, submitted, state);
-    co_return http::response::redirect("/admin/letters/" + base::to_string(id));
+    co_return http::response::redirect("/admin/messages/" + base::to_string(id));
 }
 
 } // namespace
@@ -221,7 +221,7 @@ async::task<http::response> handle_compose_form(
 std::vector<site::inner_route> compose_routes(const site_context& ctx)
 {
     const auto by = site::with_context(ctx);
-    return {{"GET", "/admin/write", by(compose_page)}, {"POST", "/admin/write", by(handle_compose_form)}};
+    return {{"GET", "/admin/new-message", by(compose_page)}, {"POST", "/admin/new-message", by(handle_compose_form)}};
 }
 
 } // namespace coursegate::telegram_bot

@@ -16,7 +16,7 @@ constexpr int history_rows = 50;
 
 nlohmann::json history_row(const texts::localizer& v, const broadcast& b)
 {
-    return {{"path", "/admin/letters/" + base::to_string(b.id)},
+    return {{"path", "/admin/messages/" + base::to_string(b.id)},
         {"subject", !b.subject.empty() ? b.subject
                     : !b.text.empty()
                         ? truncate_text(render_broadcast_text(b.text, {"", "…", b.course_title}).plain, 60)
@@ -89,7 +89,7 @@ async::task<http::response> handle_stop_form(
     const auto by = who.as_actor(request);
     auto stop = [&](db::transaction& tx) { authorize_and_stop(tx, who, by, id); };
     co_await ctx.bot_ctx.db.transact(stop);
-    co_return http::response::redirect("/admin/letters/" + base::to_string(id));
+    co_return http::response::redirect("/admin/messages/" + base::to_string(id));
 }
 
 } // namespace
@@ -98,9 +98,9 @@ std::vector<site::inner_route> history_routes(const site_context& ctx)
 {
     const auto by = site::with_context(ctx);
     return {
-        {"GET", "/admin/letters", by(broadcast_list_page)},
-        {"GET", "/admin/letters/{id}", by(broadcast_details_page)},
-        {"POST", "/admin/letters/{id}/stop", by(handle_stop_form)},
+        {"GET", "/admin/messages", by(broadcast_list_page)},
+        {"GET", "/admin/messages/{id}", by(broadcast_details_page)},
+        {"POST", "/admin/messages/{id}/stop", by(handle_stop_form)},
     };
 }
 

@@ -26,9 +26,9 @@ struct site_context
     }
 };
 
-std::vector<site::inner_route> compose_routes(const site_context& ctx);    // /admin/write
-std::vector<site::inner_route> history_routes(const site_context& ctx);    // /admin/letters
-std::vector<site::inner_route> automation_routes(const site_context& ctx); // /admin/automatic-letters
+std::vector<site::inner_route> compose_routes(const site_context& ctx);    // /admin/new-message
+std::vector<site::inner_route> history_routes(const site_context& ctx);    // /admin/messages
+std::vector<site::inner_route> automation_routes(const site_context& ctx); // /admin/automated-messages
 std::vector<site::inner_route> broadcast_api_routes(const site_context& ctx);
 
 } // namespace coursegate::telegram_bot

@@ -99,7 +99,7 @@ async::task<response> show_stats(bot_context& ctx, const update_context& t)
     if (!check_staff_access(ctx, t, right::students) && !ctx.site.empty()) {
         auto& rows = out.replies.front().content.rows;
         rows.insert(rows.begin(), std::vector<button>{url_button(
-                                      "📊 " + t.tr.text(say("Analytics")), ctx.site + "/admin/numbers")});
+                                      "📊 " + t.tr.text(say("Analytics")), ctx.site + "/admin/analytics")});
     }
     co_return out;
 }

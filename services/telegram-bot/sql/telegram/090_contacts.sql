@@ -23,5 +23,5 @@ create or replace view v_contact_activity as
                 when 'by_email' then 'sent by email' when 'unreachable' then 'unreachable'
                 when 'limited' then 'over the daily limit' when 'failed' then 'failed or unconfirmed'
                 else 'Message cancelled' end as note,
-            '/admin/letters/' || broadcast_id, r.started_at
+            '/admin/messages/' || broadcast_id, r.started_at
         from v_broadcast_recipients r join broadcasts b using (broadcast_id)) rows;

@@ -194,7 +194,7 @@ std::string path_of_course(std::int64_t course_id)
 
 std::string unenrolled_page_path(std::int64_t course_id)
 {
-    return path_of_course(course_id) + "/left";
+    return path_of_course(course_id) + "/former-students";
 }
 
 std::string unenrolled_summary(const page_translator& tr, int people)

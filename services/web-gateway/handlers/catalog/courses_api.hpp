@@ -15,7 +15,7 @@ async::task<http::response> put_course_route(gateway& g, api_call& c);
 async::task<http::response> request_sweep_route(gateway& g, api_call& c);
 // GET /v1/courses/{course_id}/sweeps
 async::task<http::response> sweep_status_route(gateway& g, api_call& c);
-// POST /v1/courses/{course_id}/try-keys
+// POST /v1/courses/{course_id}/key-checks
 async::task<http::response> verify_credentials_route(gateway& g, api_call& c);
 
 } // namespace coursegate::web_gateway

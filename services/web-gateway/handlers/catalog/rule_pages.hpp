@@ -19,7 +19,7 @@ std::string rule_label(const page_translator& tr, const std::string& rule, const
 
 // ---- For API clients ----
 
-// GET /v1/courses/{course_id}/gains
+// GET /v1/courses/{course_id}/rule-preview
 async::task<http::response> rule_impact_route(gateway& g, api_call& c);
 
 } // namespace coursegate::web_gateway

@@ -20,7 +20,7 @@ namespace coursegate::web_gateway {
 nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g, const course& c,
     const setup_checklist& steps, const std::optional<course_health>& reading);
 
-// POST /admin/courses/{course_id}/first-steps: hides the list.
+// POST /admin/courses/{course_id}/setup-checklist: hides the list.
 async::task<http::response> dismiss_checklist_form(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

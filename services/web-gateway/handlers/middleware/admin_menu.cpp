@@ -92,7 +92,7 @@ std::vector<navigation_entry> all_menu_entries(const gateway& g)
         builtin_entry("/admin/students", say("Contacts"), right::students, contacts),
         builtin_entry("/admin/questions", say("Questions"), right::students, contacts),
         builtin_entry("/admin/courses", say("Courses"), right::member, courses),
-        builtin_entry("/admin/numbers", say("Analytics"), right::students, analytics),
+        builtin_entry("/admin/analytics", say("Analytics"), right::students, analytics),
         builtin_entry("/admin/school", say("School"), right::owner, settings, audience::authors),
         builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
         builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};

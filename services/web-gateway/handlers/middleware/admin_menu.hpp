@@ -14,7 +14,7 @@
 namespace coursegate::web_gateway {
 
 // The one page that answers "does it work?".
-inline constexpr std::string_view health_path = "/admin/trouble";
+inline constexpr std::string_view health_path = "/admin/problems";
 
 // For all readers, in the order in which each place shows them.
 std::vector<slices::navigation_entry> all_menu_entries(const gateway& g);

@@ -36,7 +36,7 @@ nlohmann::json course_filter_options(
     const std::vector<course>& courses, const std::optional<std::int64_t>& chosen);
 
 // Renders templates/<page>.html in the admin area's wide layout. The navigation marks `here`, the path of a section
-// such as "/admin/trouble".
+// such as "/admin/problems".
 http::response render_admin_page(gateway& g, const visitor& who, std::string_view here, std::string_view page,
     nlohmann::json data, int status = 200);
 

@@ -26,7 +26,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/numbers";
+constexpr std::string_view section = "/admin/analytics";
 constexpr int rows_per_page = 100;
 constexpr int rows_per_chunk = 1000; // of a file
 

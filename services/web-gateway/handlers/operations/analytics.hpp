@@ -1,4 +1,4 @@
-// /admin/numbers: course analytics, and the students behind each figure.
+// /admin/analytics: course analytics, and the students behind each figure.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"
@@ -6,17 +6,17 @@
 
 namespace coursegate::web_gateway {
 
-// GET /admin/numbers
+// GET /admin/analytics
 async::task<http::response> analytics_page(gateway& g, http::request& request, const visitor& who);
-// GET /admin/numbers/csv: ?table=lessons or days
+// GET /admin/analytics/csv: ?table=lessons or days
 async::task<http::response> analytics_csv(gateway& g, http::request& request, const visitor& who);
-// GET /admin/numbers/students, …/students/csv: ?show=enrolled, active or passed with a lesson
+// GET /admin/analytics/students, …/students/csv: ?show=enrolled, active or passed with a lesson
 async::task<http::response> segment_students_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> segment_students_csv(gateway& g, http::request& request, const visitor& who);
 
 // ---- For API clients ----
 
-// GET /v1/courses/{course_id}/numbers
+// GET /v1/courses/{course_id}/analytics
 async::task<http::response> analytics_route(gateway& g, api_call& c);
 // GET /v1/courses/{course_id}/students
 async::task<http::response> segment_students_route(gateway& g, api_call& c);

@@ -20,7 +20,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/trouble";
+constexpr std::string_view section = "/admin/problems";
 constexpr int max_shown = 200;
 constexpr int max_imported = 500; // by one press of the button
 

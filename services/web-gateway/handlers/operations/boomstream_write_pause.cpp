@@ -79,7 +79,7 @@ async::task<http::response> write_pause_form(gateway& g, http::request& request,
         throw invalid("what", "The value must be pause or resume.");
     auto body = [&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); };
     co_await g.db.transact(body);
-    co_return http::response::redirect("/admin/trouble?done=writes");
+    co_return http::response::redirect("/admin/problems?done=writes");
 }
 
 async::task<http::response> write_pause_route(gateway& g, api_call& c)

@@ -14,7 +14,7 @@ namespace coursegate::web_gateway {
 // use it.
 nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& may);
 
-// POST /admin/trouble/writes
+// POST /admin/problems/writes
 async::task<http::response> write_pause_form(gateway& g, http::request& request, const visitor& who);
 
 // GET /v1/boomstream/writes

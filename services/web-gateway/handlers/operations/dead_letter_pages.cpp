@@ -18,8 +18,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view dead_letters_section = "/admin/trouble";
-constexpr std::string_view dead_letters_path = "/admin/trouble/parked";
+constexpr std::string_view dead_letters_section = "/admin/problems";
+constexpr std::string_view dead_letters_path = "/admin/problems/dead-letters";
 constexpr std::size_t max_causes = 50;    // on the page …
 constexpr std::size_t max_per_cause = 10; // … and the first messages of each cause
 constexpr std::size_t max_result_rows = 100;

@@ -7,15 +7,15 @@
 
 namespace coursegate::web_gateway {
 
-// GET, POST /admin/trouble/parked
+// GET, POST /admin/problems/dead-letters
 async::task<http::response> dead_letters_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> dead_letters_form(gateway& g, http::request& request, const visitor& who);
-// GET /admin/trouble/redrives/{redrive_id}
+// GET /admin/problems/redrives/{redrive_id}
 async::task<http::response> redrive_page(gateway& g, http::request& request, const visitor& who);
 
-// GET /v1/parked-messages
+// GET /v1/dead-letters
 async::task<http::response> list_dead_letters_route(gateway& g, api_call& c);
-// GET, POST /v1/parked-messages/{queue}
+// GET, POST /v1/dead-letters/{queue}
 async::task<http::response> preview_dead_letters_route(gateway& g, api_call& c);
 async::task<http::response> redrive_route(gateway& g, api_call& c);
 // GET /v1/redrives/{redrive_id}

@@ -95,7 +95,7 @@ async::task<http::response> render_calendar(
     auto found = co_await g.db.snapshot(body);
     add_expiries_by_day(data, tr, who, std::move(found));
     data["link_since"] = link_since ? tr.format_day(*link_since) : std::string();
-    data["address"] = token.empty() ? token : g.urls.site + "/calendar/" + token + "/ends.ics";
+    data["address"] = token.empty() ? token : g.urls.site + "/calendar/" + token + "/expiries.ics";
     data["copies"] = !token.empty();
     co_return render_admin_page(g, who, "/admin/calendar", "calendar", std::move(data));
 }

@@ -12,7 +12,7 @@ async::task<http::response> calendar_page(gateway& g, http::request& request, co
 async::task<http::response> calendar_link_form(gateway& g, http::request& request, const visitor& who);
 // GET /admin/calendar/ics
 async::task<http::response> calendar_file(gateway& g, http::request& request, const visitor& who);
-// GET /calendar/{secret_token}/ends.ics: 404 for an unknown URL, and once its owner sees no students
+// GET /calendar/{secret_token}/expiries.ics: 404 for an unknown URL, and once its owner sees no students
 async::task<http::response> subscribed_calendar_route(gateway& g, http::request& request);
 
 } // namespace coursegate::web_gateway

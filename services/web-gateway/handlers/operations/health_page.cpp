@@ -118,7 +118,7 @@ std::vector<retried_grant> retry_failed_grants(
 // Where the grants of one cause are listed and asked for again.
 std::string failures_page_path(const failure_cause& c)
 {
-    return "/admin/trouble/failures?course=" + std::to_string(c.course_id) +
+    return "/admin/problems/failures?course=" + std::to_string(c.course_id) +
            "&for=" + (c.needs_action ? "person" : "itself") + "&reason=" + base::percent_encode(c.reason);
 }
 
@@ -139,7 +139,7 @@ nlohmann::json failure_group_json(const page_translator& tr, const failure_group
 bool may_open_problem_page(const visitor& who, const staff_problem& f)
 {
     const auto page = f.help_page_path();
-    const auto needed = page.starts_with("/admin/trouble/buyers") ? right::owner
+    const auto needed = page.starts_with("/admin/problems/buyers") ? right::owner
                         : page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3
                             ? right::course
                             : right::member;

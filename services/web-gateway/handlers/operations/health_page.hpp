@@ -1,4 +1,4 @@
-// /admin/trouble, the Health page: what needs a person, what is retried automatically, how fast videos unlock, what
+// /admin/problems, the Health page: what needs a person, what is retried automatically, how fast videos unlock, what
 // other daemons report, and the ways to repair.
 #pragma once
 
@@ -7,18 +7,18 @@
 
 namespace coursegate::web_gateway {
 
-// GET /admin/trouble
+// GET /admin/problems
 async::task<http::response> health_page(gateway& g, http::request& request, const visitor& who);
-// GET /admin/trouble/failures?course=&for=person|itself&reason=
+// GET /admin/problems/failures?course=&for=person|itself&reason=
 async::task<http::response> failures_page(gateway& g, http::request& request, const visitor& who);
-// POST /admin/trouble/failures: the grants are asked for again, each once
+// POST /admin/problems/failures: the grants are asked for again, each once
 async::task<http::response> retry_failed_grants_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/trouble/audits
+// POST /admin/problems/audits
 async::task<http::response> reconcile_form(gateway& g, http::request& request, const visitor& who);
 
 // ---- For API clients ----
 
-// GET /v1/trouble: the same list as on the page
+// GET /v1/problems: the same list as on the page
 async::task<http::response> list_problems_route(gateway& g, api_call& c);
 // GET /v1/failures
 async::task<http::response> list_failures_route(gateway& g, api_call& c);

@@ -131,7 +131,7 @@ struct agenda_writer
     {
         agenda_line out{show, std::move(sentence), "", {}};
         if (rights_of(who, right::students).can_edit_any())
-            out.actions.push_back({tr.text(say("Message these students")), "/admin/write?audience=" + show});
+            out.actions.push_back({tr.text(say("Message these students")), "/admin/new-message?audience=" + show});
         out.actions.push_back({tr.text(say("View list")), "/admin/students?audience=" + show});
         lines.push_back(std::move(out));
     }
@@ -154,7 +154,7 @@ struct agenda_writer
                     "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id)});
             if (rights_of(who, right::students).can_edit(s.course_id))
                 one.actions.push_back(
-                    {tr.text(say("Send a message")), "/admin/write?student=" + base::to_string(s.user_id)});
+                    {tr.text(say("Send a message")), "/admin/new-message?student=" + base::to_string(s.user_id)});
             lines.push_back(std::move(one));
         }
     }

@@ -20,7 +20,7 @@ nlohmann::json unlock_latency_json(const pages& p, const site::page_translator& 
 nlohmann::json todays_unlock_latency_json(
     const pages& p, const site::page_translator& tr, const std::vector<latency_percentiles>& all);
 
-// GET /v1/grants/times
+// GET /v1/grants/latency
 async::task<http::response> unlock_latency_route(gateway& g, api_call& c);
 
 } // namespace coursegate::web_gateway

@@ -8,9 +8,9 @@ namespace coursegate::web_gateway {
 
 // POST /v1/grants
 async::task<http::response> grant_route(gateway& g, api_call& c);
-// POST /v1/revokes
+// POST /v1/revocations
 async::task<http::response> revoke_route(gateway& g, api_call& c);
-// POST /v1/devices
+// POST /v1/device-resets
 async::task<http::response> add_devices_route(gateway& g, api_call& c);
 // POST /v1/syncs
 async::task<http::response> sync_student_route(gateway& g, api_call& c);

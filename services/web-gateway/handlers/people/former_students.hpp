@@ -1,4 +1,4 @@
-// /admin/courses/{course_id}/left: the students who left the course on Stepik and still have unlocked videos, and one
+// /admin/courses/{course_id}/former-students: the students who left the course on Stepik and still have unlocked videos, and one
 // button that locks those videos.
 #pragma once
 
@@ -7,14 +7,14 @@
 
 namespace coursegate::web_gateway {
 
-// GET and POST /admin/courses/{course_id}/left
+// GET and POST /admin/courses/{course_id}/former-students
 async::task<http::response> former_students_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> revoke_former_students_form(
     gateway& g, http::request& request, const visitor& who);
 
 // ---- JSON API ----
 
-// GET and POST /v1/courses/{course_id}/left
+// GET and POST /v1/courses/{course_id}/former-students
 async::task<http::response> former_students_route(gateway& g, api_call& c);
 async::task<http::response> revoke_former_students_route(gateway& g, api_call& c);
 

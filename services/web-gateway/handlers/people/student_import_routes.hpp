@@ -19,7 +19,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
 // POST /admin/students/imports/{id}
 async::task<http::response> start_import_form(gateway& g, http::request& request, const visitor& who);
 
-// POST /admin/students/imports/{id}/letters: emails an invitation to each student who has not signed in yet.
+// POST /admin/students/imports/{id}/emails: emails an invitation to each student who has not signed in yet.
 async::task<http::response> send_import_invitations_form(
     gateway& g, http::request& request, const visitor& who);
 

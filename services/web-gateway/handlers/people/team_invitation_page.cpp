@@ -14,7 +14,7 @@ namespace coursegate::web_gateway {
 
 std::string team_invitation_path(const std::string& token)
 {
-    return "/invitation-to-team/" + token;
+    return "/team-invitations/" + token;
 }
 
 async::task<http::response> team_invitation_page(gateway& g, http::request& request, const visitor& who)

@@ -15,10 +15,10 @@ notification_settings validate_settings(notification_settings params);
 async::task<http::response> profile_page(gateway& g, http::request& request, const visitor& who);
 // POST /profile: name, language, time zone.
 async::task<http::response> profile_form(gateway& g, http::request& request, const visitor& who);
-// POST /profile/notices
+// POST /profile/notifications
 async::task<http::response> notification_settings_form(
     gateway& g, http::request& request, const visitor& who);
-// GET /app/parts/profile, POST /app/profile/notices: the same in the Mini App. The form responds with 204 with the
+// GET /app/parts/profile, POST /app/profile/notifications: the same in the Mini App. The form responds with 204 with the
 // Location of the view to show, or 422 with the view.
 async::task<http::response> mini_app_profile_fragment(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> app_notifications_form(gateway& g, http::request& request, const visitor& who);

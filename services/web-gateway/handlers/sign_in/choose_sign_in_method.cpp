@@ -23,7 +23,7 @@ std::string permanent_method_path(const std::string& next)
     // continues the interrupted action.
     return wanted.starts_with("/profile") || wanted.starts_with(resume_path)
                ? wanted
-               : "/profile/way-in?next=" + base::percent_encode(wanted);
+               : "/profile/sign-in-methods?next=" + base::percent_encode(wanted);
 }
 
 async::task<std::optional<http::response>> redirect_if_delegated_session(
@@ -33,7 +33,7 @@ async::task<std::optional<http::response>> redirect_if_delegated_session(
     const bool is_lent = co_await g.db.transact(body);
     if (!is_lent)
         co_return std::nullopt;
-    co_return http::response::redirect("/profile/way-in?needed=1&next=" + base::percent_encode(next));
+    co_return http::response::redirect("/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
 async::task<http::response> permanent_method_page(gateway& g, http::request& request, const visitor& who)

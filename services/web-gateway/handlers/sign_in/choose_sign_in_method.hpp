@@ -1,4 +1,4 @@
-// /profile/way-in: a person who signed in with the access code, or by an author's link, chooses a sign-in method of
+// /profile/sign-in-methods: a person who signed in with the access code, or by an author's link, chooses a sign-in method of
 // their own.
 #pragma once
 

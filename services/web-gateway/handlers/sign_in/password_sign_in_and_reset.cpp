@@ -98,7 +98,7 @@ http::response render_password_form(const gateway& g, const http::request& reque
     data["email"] = s.email.size() <= 254 ? s.email : std::string();
     data["next"] = s.next.empty() ? std::string() : safe_redirect_path(s.next);
     data["sign_in"] = with_next_param("/login", s.next);
-    data["by_letter"] = with_next_param("/login/password/letter", s.next);
+    data["by_letter"] = with_next_param("/login/password/email", s.next);
     data["set_at"] = with_next_param("/login/password/set", s.next);
     data["token"] = s.token;
     data["held"] = s.current_methods;
@@ -285,7 +285,7 @@ async::task<http::response> expired_reset_link_page(gateway& g, http::request& r
         co_return http::response::redirect(next.empty() ? "/profile/password" : safe_redirect_path(next));
     log_failed_sign_in(g, request, "password_link", "refused");
     co_return render_message_page(g, reader_of(request), 404, link_heading, link_expired_text,
-        with_next_param("/login/password/letter", next));
+        with_next_param("/login/password/email", next));
 }
 
 // If the form was sent twice, the second request finds the session that the first one started.

@@ -18,7 +18,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> password_sign_in_page(gateway& g, http::request& request);
 async::task<http::response> password_sign_in_form(gateway& g, http::request& request);
 
-// Public: /login/password/letter. The same response whether the email has an account or not.
+// Public: /login/password/email. The same response whether the email has an account or not.
 async::task<http::response> password_reset_page(gateway& g, http::request& request);
 async::task<http::response> password_reset_form(gateway& g, http::request& request);
 

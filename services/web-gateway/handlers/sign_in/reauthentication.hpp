@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> reauth_page(gateway& g, http::request& request, const visitor& who);
 // With the password.
 async::task<http::response> reauth_password_form(gateway& g, http::request& request, const visitor& who);
-// POST /login/again/letter: emails a link to the account's own address.
+// POST /login/again/email: emails a link to the account's own address.
 async::task<http::response> reauth_email_form(gateway& g, http::request& request, const visitor& who);
 
 enum class reauth_failure

@@ -14,7 +14,7 @@
 namespace coursegate::web_gateway {
 
 // The one destination for which a signed-in person signs in to another account (profile/self_merge.hpp).
-inline constexpr std::string_view self_merge_path = "/profile/join";
+inline constexpr std::string_view self_merge_path = "/profile/merge";
 
 // "/login?next=%2Fshop"; `path` alone if `next` is empty. `path` may have a query.
 std::string with_next_param(const std::string& path, const std::string& next);

@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 
 bool is_invitation_page(std::string_view path)
 {
-    return path.starts_with("/invitation-to-team/") ||
+    return path.starts_with("/team-invitations/") ||
            slices::role_of_page(path) == slices::page_role::invitations;
 }
 

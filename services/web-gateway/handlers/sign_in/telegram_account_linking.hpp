@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 
 // POST /v1/telegram-links: with a proof of the person
 async::task<http::response> link_telegram_route(gateway& g, api_call& c);
-// POST /v1/telegram-links/letters: emails a code to the user with that email
+// POST /v1/telegram-links/emails: emails a code to the user with that email
 async::task<http::response> email_telegram_code_route(gateway& g, api_call& c);
 // POST /v1/telegram-links/pages: a URL for the person to open, and which other proofs there are
 async::task<http::response> create_telegram_page_route(gateway& g, api_call& c);

@@ -1,4 +1,4 @@
-// GET /dashboard/moves, GET /v1/me/stream: notifies an open page, or a program, that something about its user
+// GET /dashboard/updates, GET /v1/me/stream: notifies an open page, or a program, that something about its user
 // has changed.
 #pragma once
 

@@ -35,7 +35,7 @@ async::task<http::response> email_guest_form(gateway& g, http::request& request,
 void register_guest_emails(gateway& g, integrations& to)
 {
     to.routes.push_back(
-        {"POST", "/admin/guest-letters/{id}", with_staff_auth(g, right::free_access, email_guest_form)});
+        {"POST", "/admin/guest-emails/{id}", with_staff_auth(g, right::free_access, email_guest_form)});
 }
 
 } // namespace coursegate::web_gateway

@@ -387,7 +387,7 @@ telegram.on('invoice_closed', (closed) => {
 telegram.ready();
 live.keepUpdated({
   part: main,
-  stream: '/app/moves',
+  stream: '/app/updates',
   from: () => (currentPath === null || isFree(currentPath) || main.querySelector('[data-still]') ? null : fragmentUrlOf(currentPath)),
   ask: request,
   refused: async (response) => {

@@ -331,7 +331,7 @@ if (part) {
   window.addEventListener('pageshow', () => { isLeaving = false; });
   keepUpdated({
     part,
-    stream: part.dataset.stream ?? '/dashboard/moves',
+    stream: part.dataset.stream ?? '/dashboard/updates',
     from: () => (isLeaving ? null : part.dataset.from),
     ask: (path, options) => fetch(path, { redirect: 'manual', ...options }),
     refused: () => window.location.reload(), // signed out meanwhile, or it is gone

@@ -15,7 +15,7 @@ namespace {
 
 using texts::say;
 
-// The response of GET /v1/posts/{id}/look.
+// The response of GET /v1/posts/{id}/preview.
 struct post_preview
 {
     base::uuid id{};
@@ -63,7 +63,7 @@ async::task<post_preview> fetch_post_preview(
 {
     post_preview out;
     out.id = pressed.uuid_at(2).value_or(base::uuid{});
-    const auto path = "/v1/posts/" + base::to_string(out.id) + "/look?lang=" + t.tr.language();
+    const auto path = "/v1/posts/" + base::to_string(out.id) + "/preview?lang=" + t.tr.language();
     out.fetched = co_await call_post_api(ctx, t, path, nullptr);
     co_return out;
 }
