@@ -4258,7 +4258,7 @@ paths:
                             calls_late: calls have not gone out for three minutes; stepik: keys or permissions block the
                             sync; boomstream: it refuses the key; subscription_gone: a subscription of the course is
                             unknown there; refused: grants that need manual action, see `/v1/failures`; devices: a
-                            student has reached the device limit, see `/v1/device-resets`; foreign_buyers: see
+                            student has reached the device limit, see `/v1/device-resets`; external_buyers: see
                             `/v1/courses/{course_id}/external-buyers`; buyers_missing: Boomstream has lost more buyers
                             than one reconciliation can restore; codes_shared: students of several authors keep a code
                             that all of these know, because Boomstream did not accept a new one; subscription_type,

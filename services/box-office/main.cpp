@@ -35,7 +35,7 @@ try {
     daemon.run_periodically(std::chrono::hours(1), "purge-reminders",
         [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
     daemon.run_periodically(
-        std::chrono::hours(1), "purge-click-marks", [&db] { return db.autocommit(purge_click_marks); });
+        std::chrono::hours(1), "purge-click-marks", [&db] { return db.autocommit(purge_click_fingerprints); });
     async::loop deliveries{
         daemon.executor(), "ticket-deliveries", [&ctx] { return deliver_next_tickets(ctx); }};
     db.on_commit(deliveries_topic, deliveries.waker());

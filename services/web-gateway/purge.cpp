@@ -60,18 +60,18 @@ async::task<void> purge_expired_rows(db::pool& db)
     co_await purge_in_batches(db, "telegram_consents", purge_telegram_consents);
     co_await purge_in_batches(db, "telegram_links", purge_telegram_links);
     co_await purge_in_batches(db, "telegram_codes", purge_telegram_codes);
-    co_await purge_in_batches(db, "telegram_questions", purge_link_confirmations);
+    co_await purge_in_batches(db, "telegram_link_confirmations", purge_link_confirmations);
     co_await purge_in_batches(db, "mini_app_sign_ins", purge_app_sign_ins);
-    co_await purge_in_batches(db, "stepik_proofs", purge_stepik_proofs);
+    co_await purge_in_batches(db, "pending_stepik_links", purge_pending_stepik_links);
     co_await purge_in_batches(db, "stepik_connections", purge_stepik_connections);
-    co_await purge_in_batches(db, "left_chats", purge_left_chats);
+    co_await purge_in_batches(db, "unlinked_chats", purge_unlinked_chats);
     co_await purge_in_batches(db, "former_identities", purge_former_identities);
     co_await purge_in_batches(db, "retained_restrictions", purge_retained_restrictions);
     co_await purge_in_batches(db, "questions", purge_questions);
     co_await purge_in_batches(db, "team_invitations", purge_team_invitations);
     co_await purge_in_batches(db, "imports", purge_imports);
-    co_await purge_in_batches(db, "invitation_letters", purge_invitation_emails);
-    co_await purge_in_batches(db, "way_in_notices", purge_security_alerts);
+    co_await purge_in_batches(db, "invitation_emails", purge_invitation_emails);
+    co_await purge_in_batches(db, "security_alerts", purge_security_alerts);
     co_await purge_in_batches(db, "password_links", purge_password_links);
     co_await purge_in_batches(db, "email_links", purge_email_links);
 }

@@ -43,7 +43,7 @@ class Cast:
 
     def stall_boris(self):
         self._world.sql(
-            "insert into accounts.people_in_need values ('stuck', %s, %s, now())", COURSE, self._boris["user"]
+            "insert into accounts.at_risk_students values ('stuck', %s, %s, now())", COURSE, self._boris["user"]
         )
 
     def accept_team_invitation(self):

@@ -35,8 +35,8 @@ def add_rewards(world, user_id):
     world.sql(
         """
         insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, earned_at, shared_at)
-          select gen_random_uuid(), design_id, %s, 'everypagexyz', 'earned', courses, now(), now() from rewards.designs;
-        insert into rewards.due (design_id, user_id, is_bulk) select design_id, %s, false from rewards.designs;
+          select gen_random_uuid(), design_id, %s, 'everypagexyz', 'earned', courses, now(), now() from rewards.certificate_templates;
+        insert into rewards.issuance_queue (design_id, user_id, is_bulk) select design_id, %s, false from rewards.certificate_templates;
         notify rewards_due""",
         user_id,
         user_id,
@@ -142,7 +142,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world):
     eventually(30, "it is parked again", lambda: world.gateway("GET", f"/v1/redrives/{redrive}")["failed_again"] == 1)
     notifications = [
         world.sql(
-            "insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted) "
+            "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted) "
             "values (%s, %s, %s, %s, true, false) returning token::text",
             ids[0],
             f"guest/course/{course}",

@@ -49,7 +49,7 @@ def assert_one_message_after_buying(world, stranger):
     phone.wait_for_message("🔔", "The whole course")
     plays = [text for message in phone.messages()[1:] for text, _, _ in phone.buttons(message) if text.startswith("▶")]
     waiting = world.sql(
-        "select lesson_id from telegram.openings join accounts.v_students using (user_id) where telegram_id = %s",
+        "select lesson_id from telegram.unlocked_lessons join accounts.v_students using (user_id) where telegram_id = %s",
         stranger,
     )
     assert len(plays) == 1 and not waiting, f"after buying: {plays}, and notifications of {waiting}"

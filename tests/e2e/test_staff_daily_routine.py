@@ -81,7 +81,7 @@ def add_students(world, students, lessons):
         stuck,
     )
     world.sql(
-        "insert into accounts.student_ends (user_id, course_id, access_until) select id, %s, now() + interval '3 days' "
+        "insert into accounts.student_expiries (user_id, course_id, access_until) select id, %s, now() + interval '3 days' "
         "from accounts.users where stepik_user_id = any (%s)",
         COURSE,
         ids[PASSING : PASSING + 2],
@@ -169,7 +169,7 @@ def test_team_works_through_a_morning_from_today(world):
     eventually(
         30,
         "who is stuck or away is known",
-        lambda: world.sql("select count(*) from accounts.people_in_need")[0][0] == STUCK + AWAY,
+        lambda: world.sql("select count(*) from accounts.at_risk_students")[0][0] == STUCK + AWAY,
     )
 
     asked = {

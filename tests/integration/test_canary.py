@@ -33,13 +33,13 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
 
     started_at = time.time()
     eventually(60, "the canary comes through", canary_succeeds)
-    assert world.sql("select count(*) from monitor.rounds where closed_at is not null")[0][
+    assert world.sql("select count(*) from monitor.canary_runs where closed_at is not null")[0][
         0
     ], "no video opened and closed again"
     assert "does not recognize the canary" not in world.log(
         "monitor"
     ), "web-gateway does not let monitor speak for the canary"
-    news = world.sql("select event->>'type' from accounts.v_feed where event->>'type' ~ '^(grant_|lesson_passed)'")
+    news = world.sql("select event->>'type' from accounts.v_event_log where event->>'type' ~ '^(grant_|lesson_passed)'")
     assert not news, f"others hear of the canary: {news}"
 
     started_at = time.time()

@@ -20,7 +20,7 @@ class CertificateCrashRun(CrashRun):
             tried = [self.points(*share) for share in shares]
             eventually(300, "the last certificate is announced", self.settled)
             expect(
-                world.sql("select count(*), count(distinct certificate_id) from rewards.issues")[0],
+                world.sql("select count(*), count(distinct certificate_id) from rewards.certificate_versions")[0],
                 (self.passed,) * 2,
                 "versions",
             )
@@ -43,7 +43,7 @@ class CertificateCrashRun(CrashRun):
 
     def notification_count(self):
         return self.world.sql(
-            "select count(*) from accounts.v_feed where event ->> 'type' = 'notification_requested'"
+            "select count(*) from accounts.v_event_log where event ->> 'type' = 'notification_requested'"
             " and event #>> '{data,fact}' like 'certificate/%%/ready'"
         )[0][0]
 
@@ -51,7 +51,7 @@ class CertificateCrashRun(CrashRun):
         return (
             self.graduation.count_events("certificate_issued")[1] == self.passed
             and self.notification_count() >= self.passed
-            and not self.world.sql("select 1 from rewards.outbox union all select 1 from rewards.due")
+            and not self.world.sql("select 1 from rewards.outbox union all select 1 from rewards.issuance_queue")
         )
 
 

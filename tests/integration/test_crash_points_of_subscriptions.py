@@ -56,9 +56,9 @@ class GroupMoveCrashRun(SubscriptionCrashRun):
     def start_operation(self):
         """The student is moved without the timer. Each is the course's first, whose buyer is read back."""
         self.world.sql(
-            "delete from access.group_moves; update access.subscription_lists set next_at = now();"
+            "delete from access.group_migrations; update access.subscription_lists set next_at = now();"
             " with turn as (update access.buyers set may_move = true where user_id = %s returning user_id)"
-            " insert into access.dirty (user_id, lane) select user_id, 'backfill' from turn on conflict do nothing",
+            " insert into access.reconcile_queue (user_id, lane) select user_id, 'backfill' from turn on conflict do nothing",
             self.users[self.passed],
         )
 

@@ -326,7 +326,7 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     assert "1 dropped" in gone, f"it stays: {gone}"
     # A pass that was dead-lettered, and whose video was unlocked anyway.
     event = world.sql(
-        "select f.event::text from accounts.feed f join accounts.users u using (stepik_user_id) join access.v_grants g"
+        "select f.event::text from accounts.event_log f join accounts.users u using (stepik_user_id) join access.v_grants g"
         " on g.user_id = u.id and g.lesson_id = f.lesson_id where f.type = 'lesson_passed' and g.state = 'confirmed' limit 1"
     )[0][0]
     world.publish("boomstream-grant.passes.dead", event.replace('"', '\\"'))

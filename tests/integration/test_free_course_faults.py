@@ -43,7 +43,7 @@ def test_every_pass_opens_one_video_under_fault_injection(world):
         240, "all videos are open", lambda: reconnect_students(world) or world.grants() == len(passes), every=0.5
     )
     world.assert_settled(expected=len(passes), subscriptions=len(passes), pairs=passes)
-    assert not world.sql("select 1 from accounts.v_feed where event->>'type' = 'student_left'")
+    assert not world.sql("select 1 from accounts.v_event_log where event->>'type' = 'student_left'")
 
 
 class TokenRefreshCrashRun(CrashRun):

@@ -171,7 +171,7 @@ def open_page(visitor, url):
 def test_every_absent_student_is_noted(school, slow):
     """The students are read in batches, and none may be lost between two of them."""
     away = {n for n in range(STUDENTS) if n % 7 == 6 and n * 31 % 50 < 49}  # Those who have finished are not inactive.
-    noted = school.world.sql("select stepik_user_id - %s from accounts.people_in_need where need = 'away'", FIRST)
+    noted = school.world.sql("select stepik_user_id - %s from accounts.at_risk_students where need = 'away'", FIRST)
     assert {n for n, in noted} == away
 
 

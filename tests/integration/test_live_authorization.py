@@ -146,7 +146,7 @@ def inject_outages(world, seconds):
     allow_connections(True)
     wait(seconds / 10)
     with world.connect_to_server(world.database) as server:
-        server.cursor().execute("begin; lock stage.viewings; select pg_sleep(%s); commit", (seconds / 15,))
+        server.cursor().execute("begin; lock stage.viewing_sessions; select pg_sleep(%s); commit", (seconds / 15,))
 
 
 def watch_during_outages(school, show, edges):

@@ -12,7 +12,7 @@ from support.world import COURSE, World, call, eventually
 
 def events(world, kind):
     """The data of the logged events, as far as a reader of the log sees them."""
-    query = "select event->'data' from accounts.feed where type = %s and xid < pg_snapshot_xmin(pg_current_snapshot())"
+    query = "select event->'data' from accounts.event_log where type = %s and xid < pg_snapshot_xmin(pg_current_snapshot())"
     return [data for data, in world.sql(query, kind)]
 
 
@@ -32,7 +32,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         eventually(120, "the passes are logged", lambda: len(events(world, "lesson_passed")) == lessons)
         eventually(120, "the grants are logged", lambda: len(events(world, "grant_issued")) == 2)
         sql("update access.grants set passed_after = confirmed_at - interval '1 hour'")  # Both videos were late.
-        ((last_old_event,),) = sql("select max(seq) from accounts.feed")
+        ((last_old_event,),) = sql("select max(seq) from accounts.event_log")
 
         enable_all(world)
         world.assert_queues_are_consumed()
@@ -49,10 +49,10 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         # A later student does cause all that the earlier one must not, and comes behind that one in every queue.
         later = school.add_person()
         school.finish(later)
-        points = "select count(*), count(distinct points) from rewards.standings where points > 0"
+        points = "select count(*), count(distinct points) from rewards.leaderboard_entries where points > 0"
         eventually(60, "both have the same points", lambda: sql(points) == [(2, 1)])
         notified = (
-            "select event->'data'->>'user_id' from accounts.feed where type = 'notification_requested' and seq > %s"
+            "select event->'data'->>'user_id' from accounts.event_log where type = 'notification_requested' and seq > %s"
             " and event->>'source' ~ %s"
         )
         by_modules = (notified, last_old_event, "|".join(slices.MODULES))
@@ -61,7 +61,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         eventually(120, "the webhook gets the new passes only", lambda: sql(deliveries) == [(later["user"], lessons)])
         eventually(120, "two videos count", lambda: world.metric("monitor", "coursegate_access_videos_total") == 2)
         assert world.metric("monitor", "coursegate_access_late_total") == 0
-        assert not sql("select * from monitor.awaited where stepik_user_id = %s", earlier["user"])
+        assert not sql("select * from monitor.pending_events where stepik_user_id = %s", earlier["user"])
         eventually(60, "the status is green", lambda: call(world.gateway_url, "GET", "/status/light")[0] == 200)
 
         add_order(school)  # billing has never heard of this course's lessons.

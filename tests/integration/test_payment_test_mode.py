@@ -44,7 +44,7 @@ def test_only_staff_pay_with_test_keys(school, provider):
 
     def is_public():
         """For a student, for a visitor, and in what the other daemons advertise."""
-        advertised = world.sql("select 1 from billing.v_shop_window where prices ? %s", currency)
+        advertised = world.sql("select 1 from billing.v_storefront where prices ? %s", currency)
         return [
             payment_method in buyer.get(product),
             payment_method in Visitor(world.gateway_url).get(product),

@@ -46,8 +46,8 @@ def overdue_call_sql(state, failures):
 
 def finding_sql(kind):
     return (
-        f"insert into access.findings (course_id, kind, buyers) values (5, '{kind}', 1)",
-        f"delete from access.findings where kind = '{kind}'",
+        f"insert into access.audit_findings (course_id, kind, buyers) values (5, '{kind}', 1)",
+        f"delete from access.audit_findings where kind = '{kind}'",
     )
 
 
@@ -123,10 +123,10 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         " update catalog.courses set default_subscription = null, boomstream_api_key_box = null",
     ),
     "move_stopped": (
-        "insert into access.group_moves values (5, 's', true);"
+        "insert into access.group_migrations values (5, 's', true);"
         " insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, hash_box,"
         f" ends_at, must_move) values (gen_random_uuid(), {STUDENT}, 5, 'g', 'm', 'live', 'fresh', 'x', now(), true)",
-        "delete from access.group_moves; delete from access.buyers",
+        "delete from access.group_migrations; delete from access.buyers",
     ),
     "free_lessons": (
         "insert into access.free_videos (course_id, boom_media, subscription_code, asked_at, lesson_id, part, position, problem)"
@@ -134,15 +134,15 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from access.free_videos",
     ),
     "buyers_missing": finding_sql("buyers_missing"),
-    "foreign_buyers": (
-        "insert into access.foreign_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)"
+    "external_buyers": (
+        "insert into access.external_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)"
         " values (gen_random_uuid(), 5, 's', 'x', 'x', 'x@example.org')",
-        "delete from access.foreign_buyers",
+        "delete from access.external_buyers",
     ),
     "codes_shared": (
-        "update access.code_moves set state = 'stopped', course_id = 5, since = now(),"
+        "update access.code_migrations set state = 'stopped', course_id = 5, since = now(),"
         " detail = 'Boomstream returned a different access code from the one sent.'",
-        "update access.code_moves set state = 'going'",
+        "update access.code_migrations set state = 'going'",
     ),
     "payments": (
         "with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'Анна') returning seller_id)"
@@ -166,16 +166,16 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from telegram.channels where chat_id = -1",
     ),
     "certificates": (
-        "with d as (insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)"
+        "with d as (insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)"
         " values (gen_random_uuid(), '{5}', 'ru', '', '', '', '') returning design_id)"
-        f" insert into rewards.due select design_id, {STUDENT}, false, now() - interval '1 hour' from d",
-        "delete from rewards.designs",
+        f" insert into rewards.issuance_queue select design_id, {STUDENT}, false, now() - interval '1 hour' from d",
+        "delete from rewards.certificate_templates",
     ),
     "tickets_missing": (
         f"""
         insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online)
           values ({STUDENT}, 5, '', now(), now() + interval '1 day', 'UTC', true);
-        insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount) values ({STUDENT}, {STUDENT}, 5, 1, '', 'RUB', 0);
+        insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount) values ({STUDENT}, {STUDENT}, 5, 1, '', 'RUB', 0);
         insert into billing.sellers (seller_id, name, contact) values ({STUDENT}, 'Школа', '');
         insert into billing.products (product_id, seller_id, title, term) values ({STUDENT}, {STUDENT}, '', 'forever');
         insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total, state,
@@ -183,7 +183,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
           values ({STUDENT}, {STUDENT}, {STUDENT}, {STUDENT}, '', '', 'forever', jsonb_build_array(jsonb_build_object('course_id', 5, 'item_id', {STUDENT})),
             'RUB', 0, 0, 'paid', now(), now() - interval '1 hour')""",
         "delete from billing.orders; delete from billing.products; delete from billing.sellers;"
-        " delete from tickets.kinds; delete from tickets.shows",
+        " delete from tickets.ticket_types; delete from tickets.shows",
     ),
     "recording_disk": stream_sql(
         1, "waiting", "insert into stage.recording_disk (hours_left) values (1)", "delete from stage.recording_disk"

@@ -116,7 +116,7 @@ def start_attempts(world):
     )
     exam = add_exam(world, [("text", f"Question {n}", ["yes"], []) for n in range(QUESTIONS)])
     world.sql(
-        "insert into rewards.due (design_id, user_id, is_bulk) select design_id, id, true from rewards.designs,"
+        "insert into rewards.issuance_queue (design_id, user_id, is_bulk) select design_id, id, true from rewards.certificate_templates,"
         " accounts.users "
         "where stepik_user_id = any (%s)",
         people,
@@ -162,7 +162,7 @@ def survive_outage(world, takers, name, kill, start):
             float(one)
             for one in world.sql(
                 "select min(s), max(s) from (select extract(epoch from ends_at - started_at) s "
-                "from rewards.sittings) t"
+                "from rewards.exam_attempts) t"
             )[0]
         ]
 
@@ -217,15 +217,15 @@ def survive_kills(world, takers):
 
 def run_out_of_time(world):
     wait(2)
-    world.sql("update rewards.sittings set ends_at = now() + interval '1 second'")
+    world.sql("update rewards.exam_attempts set ends_at = now() + interval '1 second'")
     eventually(
-        60, "all are handed in", lambda: not world.sql("select 1 from rewards.sittings where handed_in_at is null")
+        60, "all are handed in", lambda: not world.sql("select 1 from rewards.exam_attempts where handed_in_at is null")
     )
     first, last, misgraded = world.sql(
         "select extract(epoch from min(handed_in_at - ends_at)), extract(epoch from max(handed_in_at - ends_at)),"
         " count(*) filter (where "
         "right_count <> (select count(*) from rewards.answers a where a.sitting_id = s.sitting_id"
-        " and a.version % 2 = 0)) from rewards.sittings s"
+        " and a.version % 2 = 0)) from rewards.exam_attempts s"
     )[0]
     print(f"handed in between {first - GRACE:.1f} and {last - GRACE:.1f} s after the grace")
     assert (
@@ -235,7 +235,7 @@ def run_out_of_time(world):
         60,
         "one event for each attempt",
         lambda: world.sql(
-            "select count(*), count(distinct event->'data'->>'sitting_id') from accounts.v_feed"
+            "select count(*), count(distinct event->'data'->>'sitting_id') from accounts.v_event_log"
             " where event->>'type' = 'exam_finished'"
         )
         == [(TAKERS, TAKERS)],

@@ -56,7 +56,7 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
         assert (
             time.monotonic() <= deadline
         ), f"not settled (SEED={SEED}): {world.sql('select state, count(*) from telegram.gift_calls group by 1')}"
-        if gift_scenario.count("rewards.purchases", "state = 'asked'") < 50:
+        if gift_scenario.count("rewards.gift_purchases", "state = 'asked'") < 50:
             with contextlib.suppress(Failed, OSError, http.client.HTTPException):  # rewards may be down
                 gift_scenario.give()
         if time.monotonic() > next_kill and gift_scenario.count("telegram.gift_calls", "state in ('waiting', 'asked')"):
@@ -101,7 +101,7 @@ def test_price_change_during_the_call_is_booked(world, gift_scenario):
     eventually(
         60,
         "the purchase has the price that was paid",
-        lambda: gift_scenario.count("rewards.purchases", "state = 'done' and stars = 20"),
+        lambda: gift_scenario.count("rewards.gift_purchases", "state = 'done' and stars = 20"),
     )
     world.control("PUT", f"/telegram/gifts/{GIFT}", {"stars": PRICE})
 
@@ -123,10 +123,10 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, gift_scenario):
     world.sql("update rewards.gift_rules set asks_first = false, author_id = %s", author)
     world.control("PUT", "/telegram/gifts/1", {})  # a change of the list wakes the planner
     eventually(90, "the rule stops", lambda: gift_scenario.count("rewards.gift_rules", "stopped_by = 'unknown'"))
-    eventually(60, "its call is settled", lambda: not gift_scenario.count("rewards.purchases", f"state in {OPEN}"))
+    eventually(60, "its call is settled", lambda: not gift_scenario.count("rewards.gift_purchases", f"state in {OPEN}"))
     elapsed, calls = world.sql(
         "select extract(epoch from max(r.changed_at) - min(c.asked_at)), count(*) from rewards.gift_rules r"
-        " join rewards.purchases p using (rule_id) join telegram.gift_calls c using (purchase_id)"
+        " join rewards.gift_purchases p using (rule_id) join telegram.gift_calls c using (purchase_id)"
     )[0]
     print(
         f"a rule with 20 students before it stopped {elapsed:.2f} s after its first call, with {calls} made", flush=True
@@ -136,7 +136,7 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, gift_scenario):
 
 
 def test_new_gift_is_noticed_within_a_second(world, gift_scenario):
-    eventually(90, "rewards knows the first list", lambda: gift_scenario.count("rewards.sightings", "true"))
+    eventually(90, "rewards knows the first list", lambda: gift_scenario.count("rewards.gift_catalog_changes", "true"))
     elapsed = []
     for gift in range(2, 12):
         world.control("PUT", f"/telegram/gifts/{gift}", {})
@@ -144,7 +144,7 @@ def test_new_gift_is_noticed_within_a_second(world, gift_scenario):
         eventually(
             90,
             "rewards knows the gift",
-            lambda: world.sql("select 1 from rewards.sightings where gift_id = %s and is_new", str(gift)),
+            lambda: world.sql("select 1 from rewards.gift_catalog_changes where gift_id = %s and is_new", str(gift)),
             0.02,
         )
         elapsed.append(time.monotonic() - started_at)

@@ -38,12 +38,12 @@ def full_cache_digest(world):
     eventually(
         120,
         "the cache is full",
-        lambda: world.sql("select count(*) from rewards.standings where points = %s", POINTS)[0][0] == STUDENTS,
+        lambda: world.sql("select count(*) from rewards.leaderboard_entries where points = %s", POINTS)[0][0] == STUDENTS,
         0.1,
     )
     return world.sql(
         "select md5(string_agg((stepik_user_id, month_points, reached_at)::text, '' order by stepik_user_id))"
-        " from rewards.standings"
+        " from rewards.leaderboard_entries"
     )
 
 
@@ -54,7 +54,7 @@ def test_emptied_leaderboard_cache_is_rebuilt():
         first, elapsed = full_cache_digest(world), []
         for _ in range(ROUNDS):  # right after a filling, so each round waits for the timer's whole interval
             started_at = time.monotonic()
-            world.sql("truncate rewards.standings")
+            world.sql("truncate rewards.leaderboard_entries")
             assert full_cache_digest(world) == first, "the recount differs"
             elapsed.append(time.monotonic() - started_at)
     text = f"{STUDENTS} students × {LESSONS} lessons: the emptied cache is full again after {', '.join(f'{t:.1f}' for t in elapsed)} s"

@@ -99,9 +99,9 @@ def test_stock_matches_orders_and_is_never_oversold():
         eventually(
             120,
             "the checker has looked",
-            lambda: world.sql("select from billing.ledger_look where looked_at > %s", now),
+            lambda: world.sql("select from billing.ledger_check_cursor where looked_at > %s", now),
         )
-        wrong = world.sql(WRONG) + world.sql("select what from billing.ledger_faults")
+        wrong = world.sql(WRONG) + world.sql("select what from billing.ledger_errors")
         assert not wrong, f"what does not add up: {wrong[:3]}"
         states = dict(world.sql("select state, count(*) from billing.orders group by 1"))
         found, sent_back = world.sql(

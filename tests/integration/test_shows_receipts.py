@@ -44,7 +44,7 @@ def test_each_prepayment_gets_one_second_receipt():
         show = add_show(school)
 
         def count(condition):
-            return world.sql(f"select count(*) from billing.second_receipts where {condition}")[0][0]
+            return world.sql(f"select count(*) from billing.final_receipts where {condition}")[0][0]
 
         def buy(person):
             created = order(person, show)
@@ -75,7 +75,7 @@ def test_each_prepayment_gets_one_second_receipt():
             world.kill_and_restart("billing")
         world.control("DELETE", "/faults")
         # spares the wait for the leases
-        world.sql("update billing.second_receipts set look_at = now() where state = 'due'")
+        world.sql("update billing.final_receipts set look_at = now() where state = 'due'")
         eventually(300, "all receipts are issued", lambda: count("state = 'issued'") == ORDERS)
         wrong = [
             one

@@ -80,10 +80,10 @@ def test_cancelled_show_refunds_each_order_once():
         eventually(
             120,
             "the checker has looked",
-            lambda: world.sql("select 1 from billing.ledger_look where looked_at > %s", now),
+            lambda: world.sql("select 1 from billing.ledger_check_cursor where looked_at > %s", now),
             0.5,
         )
-        assert not count("billing.ledger_faults") and not count(
+        assert not count("billing.ledger_errors") and not count(
             "billing.stocks where taken <> 0"
-        ), f"faults: {world.sql('select what from billing.ledger_faults')}; stocks: {world.sql('select taken from billing.stocks')}"
+        ), f"faults: {world.sql('select what from billing.ledger_errors')}; stocks: {world.sql('select taken from billing.stocks')}"
         world.assert_no_crashes()

@@ -60,7 +60,7 @@ def sweep_with_failing_order(school, show):
     elapsed = time.monotonic() - started_at
 
     def reported_problems():
-        return world.sql("select n from accounts.v_faults where kind = 'tickets_missing'")
+        return world.sql("select n from accounts.v_problems where kind = 'tickets_missing'")
 
     world.sql("update billing.orders set begins_at = begins_at - interval '1 minute'")
     assert reported_problems() == [(1,)], f"the fault counts {reported_problems()}"

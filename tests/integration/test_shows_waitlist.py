@@ -66,7 +66,7 @@ def test_freed_seat_goes_to_the_first_on_the_waitlist():
                     120,
                     "the first in line has an offer",
                     lambda: world.sql(
-                        "select order_id::text from billing.waiting where user_id = %s and order_id is not null",
+                        "select order_id::text from billing.waitlist_entries where user_id = %s and order_id is not null",
                         person.id,
                     ),
                 )[0][0]

@@ -36,7 +36,7 @@ def pass_and_await_grant(world, student, lesson):
     stepik_id, user = student
     world.pass_lesson(stepik_id, lesson)
     world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": user})
-    logged = "select 1 from accounts.feed where type = 'grant_issued' and user_id = %s"
+    logged = "select 1 from accounts.event_log where type = 'grant_issued' and user_id = %s"
     eventually(120, "the grant is in the event log", lambda: world.sql(logged, user) and world.outboxes_empty())
 
 
@@ -61,7 +61,7 @@ def school():
         swept = "select 1 from learning.v_course_health where last_good_sweep_at is not null"
         eventually(120, "the first sweep ends", lambda: world.sql(swept))
         pass_and_await_grant(world, first, first_lesson(world))  # this one also waits for the address trial
-        eventually(120, "all students are reconciled", lambda: not world.sql("select 1 from access.dirty"))
+        eventually(120, "all students are reconciled", lambda: not world.sql("select 1 from access.reconcile_queue"))
         Students(world).grow_to(STUDENTS)
         # These buyers are deleted ones, so no audit misses them at Boomstream.
         world.sql(

@@ -72,7 +72,7 @@ def count_replies(world):
 
 def count_notifications(world):
     return world.sql(
-        "select count(*) from telegram.notices where told_at is not null or (state = 'failed'"
+        "select count(*) from telegram.notifications where told_at is not null or (state = 'failed'"
         " and unsure_at is not null)"
     )[0][0]
 

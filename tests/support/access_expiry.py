@@ -46,7 +46,7 @@ def check_access_expiry(world, author):
         30,
         "Boomstream has the student's end",
         lambda: world.sql(
-            "select 1 from access.buyers b join accounts.student_ends e using (user_id) where b.end_date = e.access_until and user_id = %s",
+            "select 1 from access.buyers b join accounts.student_expiries e using (user_id) where b.end_date = e.access_until and user_id = %s",
             user,
         ),
     )

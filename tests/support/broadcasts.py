@@ -31,7 +31,7 @@ def add_recipients(world, lesson):
             values (%(course)s, %(who)s, now() - interval '3 years', now() - %(days)s * interval '1 day', now(), now(), true, gen_random_uuid());
             insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, backfill)
             values (%(course)s, %(who)s, %(lesson)s, false, 1, 2, '{}', false);
-            insert into accounts.people_in_need values ('%(need)s', %(course)s, %(who)s, now()) on conflict do nothing"""
+            insert into accounts.at_risk_students values ('%(need)s', %(course)s, %(who)s, now()) on conflict do nothing"""
             % {
                 "course": COURSE,
                 "who": number,

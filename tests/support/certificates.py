@@ -32,7 +32,7 @@ class Graduation:
     def __init__(self, school):
         self.school, self.world = school, school.world
         self.design = self.world.sql(
-            "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since) values"
+            "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since) values"
             " (gen_random_uuid(), %s, 'ru', 'Python с нуля', 'за прохождение курса', 'Клара Орлова', 'Автор', true, now())"
             " returning design_id::text",
             [COURSE],
@@ -85,7 +85,7 @@ class Graduation:
     def count_events(self, event):
         """Returns the number of feed events for this template, and of distinct certificates in them."""
         return self.world.sql(
-            "select count(*), count(distinct event #>> '{data,certificate_id}') from accounts.v_feed"
+            "select count(*), count(distinct event #>> '{data,certificate_id}') from accounts.v_event_log"
             " where event ->> 'type' = %s and event #>> '{data,design_id}' = %s",
             event,
             self.design,

@@ -100,7 +100,7 @@ class CrashRun:
         return (
             world.grants() == self.passed
             and world.outboxes_empty()
-            and world.sql("select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0]
+            and world.sql("select count(*) from accounts.v_event_log where event->>'type' = 'grant_issued'")[0][0]
             == self.passed
         )
 

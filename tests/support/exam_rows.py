@@ -27,7 +27,7 @@ def add_exam(world, questions, title="Final exam", tries=2):
             json.dumps(options),
         )
     world.sql(
-        "insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_on, since) values "
+        "insert into rewards.certificate_templates (design_id, courses, exam_id, language, title, text, signer, signer_role, is_on, since) values "
         "(gen_random_uuid(), %s, %s, 'en', 'Python', 'finished the course', 'Clara', 'Teacher', true, now())",
         [COURSE],
         exam,

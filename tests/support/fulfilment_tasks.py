@@ -81,7 +81,7 @@ class TaskScenario:
         world = self.world
         eventually(60, "an empty outbox", lambda: world.sql("select count(*) from fulfilment.outbox")[0][0] == 0)
         done = world.sql(
-            "select task_id::text, array_agg(said) from fulfilment.lease_ends where outcome = 'done' group by 1"
+            "select task_id::text, array_agg(said) from fulfilment.lease_results where outcome = 'done' group by 1"
         )
         wrong = {task: reported for task, reported in done if reported != [results.get(task)]}
         if wrong or len(done) != len(results):
@@ -95,7 +95,7 @@ class TaskScenario:
             60,
             "each task was announced once",
             lambda: world.sql(
-                "select count(*), count(distinct event->'data'->>'task_id') from accounts.v_feed where event->>'type' = 'task_completed'"
+                "select count(*), count(distinct event->'data'->>'task_id') from accounts.v_event_log where event->>'type' = 'task_completed'"
             )
             == [(len(done),) * 2],
         )

@@ -19,7 +19,7 @@ class GiftScenario:
             world.start(daemon)
         world.sql(
             "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box) values (5, 'Drawing', 'admin', 'x', 'x');"
-            "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)"
+            "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)"
             " values (gen_random_uuid(), '{5}', 'en', 'Drawing', '', '', '')"
         )
         eventually(
@@ -41,7 +41,7 @@ class GiftScenario:
                 select gen_random_uuid(), n || '@example.org', 'Ann', n, now() from unnest(%s::bigint[]) n returning id, telegram_id),
             chats as (insert into telegram.chats (bot, chat_id) select 'main', telegram_id from people)
             insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, earned_at, issued_at)
-            select gen_random_uuid(), design_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.designs""",
+            select gen_random_uuid(), design_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.certificate_templates""",
             people,
         )
         self.people += people
@@ -63,8 +63,8 @@ class GiftScenario:
     def is_settled(self):
         """Everyone has a purchase that is done, and each has its transaction."""
         return (
-            self.count("rewards.purchases", "state = 'done'") >= len(self.people)
-            and not self.count("rewards.purchases", f"state in {OPEN}")
+            self.count("rewards.gift_purchases", "state = 'done'") >= len(self.people)
+            and not self.count("rewards.gift_purchases", f"state in {OPEN}")
             and not self.count("telegram.gift_calls", f"state in {OPEN} or state = 'done' and transaction_id is null")
         )
 
@@ -79,7 +79,7 @@ class GiftScenario:
         claimed = set(
             world.sql(
                 "select c.transaction_id, u.telegram_id from telegram.gift_calls c join accounts.users u on u.id = c.user_id"
-                " join rewards.purchases p using (purchase_id) where c.state = 'done' and p.state = 'done'"
+                " join rewards.gift_purchases p using (purchase_id) where c.state = 'done' and p.state = 'done'"
             )
         )
         if claimed != {(gift["transaction"], gift["to"]) for gift in theirs["sent"]}:
@@ -88,7 +88,7 @@ class GiftScenario:
             )
         sums = [
             world.sql(f"select sum(stars) from {table} where state = 'done'")[0][0]
-            for table in ("rewards.purchases", "telegram.gift_calls")
+            for table in ("rewards.gift_purchases", "telegram.gift_calls")
         ]
         if {*sums, theirs["spent"], BALANCE - theirs["balance"]} != {PRICE * len(self.people)} or theirs["late_calls"]:
             raise Failed(

@@ -50,7 +50,7 @@ class LargeSchool:
         self.students.grow_to(students)
         self._add_rows_around_students()
         self._start_daemons()
-        eventually(120, "the stuck students are noted", lambda: self.world.sql("table accounts.people_in_need limit 1"))
+        eventually(120, "the stuck students are noted", lambda: self.world.sql("table accounts.at_risk_students limit 1"))
 
     def promote_student(self, role):
         """Makes a student an "owner" or "administrator", who then sees both kinds of screens. Returns the Telegram

@@ -11,12 +11,12 @@ analyze people;
 update learning.enrolments set last_viewed = now() - interval '20 days' where mod(stepik_user_id - %(first)s, 7) = 6;
 update learning.lesson_progress set passed_after = now() - interval '10 days', passed_before = now() - interval '10 days'
  where passed and mod(stepik_user_id - %(first)s, 11) = 10;
-insert into accounts.watched (course_id, lesson_id, user_id)
+insert into accounts.lesson_views (course_id, lesson_id, user_id)
   select course_id, lesson_id, user_id from people join access.grants using (user_id) where mod(n, 9) = 0;
-insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at)
-  select user_id, course_id, lesson_id, 1, last_at from accounts.watched;
+insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at)
+  select user_id, course_id, lesson_id, 1, last_at from accounts.lesson_views;
 -- The low transaction id makes these events history, which the feed's readers have passed.
-insert into accounts.feed (xid, event_id, event, recorded_at, type, course_id, lesson_id, stepik_user_id)
+insert into accounts.event_log (xid, event_id, event, recorded_at, type, course_id, lesson_id, stepik_user_id)
   select '3', user_id, jsonb_build_object('id', user_id, 'type', 'lesson_passed', 'data', jsonb_build_object(
            'course_id', %(course)s, 'lesson_id', %(lesson)s, 'stepik_user_id', stepik_user_id, 'backfill', false)),
          at, 'lesson_passed', %(course)s, %(lesson)s, stepik_user_id from people;
@@ -60,7 +60,7 @@ insert into billing.ledger (booking, account, seller_id, provider, currency, amo
   select replace(booking, split_part(booking, '/', 2), new_id::text), account, seller_id, provider, currency, amount,
          new_id, s.at
     from sales s join billing.ledger on order_id = sample;
-update billing.ledger_look set seen_entry = (select max(entry_id) from billing.ledger);
+update billing.ledger_check_cursor set seen_entry = (select max(entry_id) from billing.ledger);
 insert into billing.entitlements (order_id, user_id, course_id, lesson_id, since, until)
   select new_id, s.user_id, course_id, lesson_id, at, at + interval '60 days'
     from sales s join billing.entitlements on order_id = sample;
@@ -83,22 +83,22 @@ insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_i
   select new_id, show_id, kind_id, new_id, nth, user_id, user_id, first_name, at
     from sales join tickets.tickets on order_id = sample;
 insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)
-  select new_id, door_id, new_id, true, now() from sales, tickets.doors where sample = %(ticket_order)s and mod(n, 20) = 0;
+  select new_id, door_id, new_id, true, now() from sales, tickets.entrances where sample = %(ticket_order)s and mod(n, 20) = 0;
 update stage.streams set began_at = date_trunc('minute', now()) - interval '30 minutes';
 insert into stage.viewed_minutes (show_id, user_id, minute, seconds)
   select show_id, user_id, began_at + m * interval '1 minute', 60
     from stage.streams, generate_series(0, 29) m, people where mod(n, 20) = 10;
 
 -- Rewards: one in five has taken the exam, and one in ten has a certificate.
-insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, started_at, ends_at, handed_in_at,
+insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, started_at, ends_at, handed_in_at,
     right_count, is_passed, stepik_user_id)
   select user_id, %(exam)s, user_id, jsonb_build_array(jsonb_build_object('question_id', %(exam_question)s)), 60, at, at, at,
          (mod(n, 10) = 9)::int, mod(n, 10) = 9, stepik_user_id from people where mod(n, 5) = 4;
 insert into rewards.answers (sitting_id, nth, question_id, given, is_right)
-  select sitting_id, 1, %(exam_question)s, '"3"', is_passed from rewards.sittings;
+  select sitting_id, 1, %(exam_question)s, '"3"', is_passed from rewards.exam_attempts;
 insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, stepik_user_id, earned_at,
     issued_at, version, name)
   select user_id, design_id, user_id, left(md5(email), 12), 'issued', courses, stepik_user_id, day, day, 1, first_name
-    from people, rewards.designs, lateral (select now() - mod(n, 367) * interval '1 day' as day) d where mod(n, 10) = 9;
-insert into rewards.standings (course_id, stepik_user_id, user_id, points, month_points, reached_at, exams)
+    from people, rewards.certificate_templates, lateral (select now() - mod(n, 367) * interval '1 day' as day) d where mod(n, 10) = 9;
+insert into rewards.leaderboard_entries (course_id, stepik_user_id, user_id, points, month_points, reached_at, exams)
   select %(course)s, stepik_user_id, user_id, 10 * mod(n * 31, 50), 10 * mod(n * 31, 50), at, (mod(n, 10) = 9)::int from people;

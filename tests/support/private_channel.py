@@ -30,7 +30,7 @@ class PrivateChannel:
             (
                 link
                 for link, in self.world.sql(
-                    "select invite_link from telegram.channel_doors where channel_id = %s", self.id
+                    "select invite_link from telegram.channel_invite_links where channel_id = %s", self.id
                 )
             ),
             None,
@@ -47,7 +47,7 @@ class PrivateChannel:
     def expire_orders(self, orders):
         """The orders' term ends now, and the bot has known that end. The lock keeps a running sweep from writing the old end back."""
         self.world.sql(
-            "select from telegram.channel_doors where channel_id = %s for no key update;"
+            "select from telegram.channel_invite_links where channel_id = %s for no key update;"
             "update billing.orders set begins_at = now() - interval '1 day', ends_at = now() where order_id = any (%s::uuid[]);"
             "update telegram.channel_members set until = now() where source = any (%s)",
             self.id,

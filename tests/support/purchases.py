@@ -203,11 +203,11 @@ class PurchaseScenario:
             limit,
             "the ledger was looked through",
             lambda: world.sql(
-                "select seen_entry >= (select max(entry_id) from billing.ledger) from billing.ledger_look"
+                "select seen_entry >= (select max(entry_id) from billing.ledger) from billing.ledger_check_cursor"
             )[0][0],
         )
-        wrong = world.sql("select what from billing.ledger_faults") + world.sql(
-            "select kind || ' ' || object_id from billing.differences"
+        wrong = world.sql("select what from billing.ledger_errors") + world.sql(
+            "select kind || ' ' || object_id from billing.discrepancies"
         )
         if wrong:
             raise Failed(f"what does not add up: {wrong[:3]}")

@@ -322,8 +322,8 @@ class RenewalShop:
             where account = 'provider' and booking similar to '%/(received|returned)' group by 1"""
         assert dict(self.world.sql(booked)) == dict(balances)
         assert self.world.sql("select sum(amount) from billing.ledger where account = 'buyer'")[0][0] == 0
-        assert self.world.sql("select kind, object_id from billing.differences") == []
-        assert self.world.sql("select what from billing.ledger_faults") == []
+        assert self.world.sql("select kind, object_id from billing.discrepancies") == []
+        assert self.world.sql("select what from billing.ledger_errors") == []
         self.world.assert_no_dead_letters()
 
     # ---- backups ---------------------------------------------------------------------------------

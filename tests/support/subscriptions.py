@@ -26,7 +26,7 @@ def pass_lessons(world, lessons, students=1):
 
 def has_finished_trial(world, subscription):
     return world.sql(
-        "select 1 from access.address_trials where subscription_code = %s and shares_address and due_at is null",
+        "select 1 from access.duplicate_email_probes where subscription_code = %s and shares_address and due_at is null",
         subscription,
     )
 
@@ -48,7 +48,7 @@ def expire_claims(world):
     world.sql(
         "update access.buyers set asked_until = now() where asked_until is not null;"
         "update access.subscription_lists set next_at = now();"
-        "update access.address_trials set due_at = now() where due_at is not null;"
+        "update access.duplicate_email_probes set due_at = now() where due_at is not null;"
         "update access.free_videos set claimed_until = now() where claimed_until is not null"
     )
 
@@ -65,6 +65,6 @@ def assert_moved_once(world, students, videos):
     assert all(b["created"] == 1 and plays(world, b["media"][1:], b["hash"]) for b in moved)
     eventually(60, "empty outboxes", world.outboxes_empty)
     assert not world.sql(
-        "select 1 from accounts.v_feed where event->>'type' = 'grant_revoked'"
+        "select 1 from accounts.v_event_log where event->>'type' = 'grant_revoked'"
         " or (event->>'type' = 'grant_issued' and event->'data'->>'subscription_code' = 'SBXVIDEO')"
     )

@@ -19,7 +19,7 @@ def return_ticket(holder, ticket):
 def find_notifications(world, fact):
     """(reader, fact, heading) of the notifications whose fact is like `fact`, as they have reached web-gateway."""
     return world.sql(
-        "select event #>> '{data,user_id}', event #>> '{data,fact}', event #>> '{data,heading}' from accounts.v_feed"
+        "select event #>> '{data,user_id}', event #>> '{data,fact}', event #>> '{data,heading}' from accounts.v_event_log"
         " where event ->> 'type' = 'notification_requested' and event #>> '{data,fact}' like %s",
         fact,
     )
@@ -41,7 +41,7 @@ def assert_tickets_match_orders(world):
     """Each paid order has as many valid tickets as it has units left, and no other order has one."""
     uneven = world.sql(
         """
-        select o.number, o.state, o.quantity, o.returned, t.valid from billing.orders o join tickets.kinds k on k.kind_id = o.product_id,
+        select o.number, o.state, o.quantity, o.returned, t.valid from billing.orders o join tickets.ticket_types k on k.kind_id = o.product_id,
           lateral (select count(*) as valid from tickets.tickets where order_id = o.order_id and state = 'valid') t
         where k.show_id is not null and t.valid <> case when o.state = 'paid' then o.quantity - o.returned else 0 end"""
     )

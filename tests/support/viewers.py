@@ -120,7 +120,7 @@ def create_viewers(school, show, count, edge_urls=None):
         tickets as (
             insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)
             select id, (ticket->>'show_id')::uuid, (ticket->>'kind_id')::uuid, id, 1, id, id from model, people),
-        viewings as (insert into stage.viewings (token_hash, show_id, user_id) select sha256(token::bytea), show_id, id from model, people)
+        viewings as (insert into stage.viewing_sessions (token_hash, show_id, user_id) select sha256(token::bytea), show_id, id from model, people)
         select token, id::text from people, model""",
         show["show_id"],
         show["show_id"],

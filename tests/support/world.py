@@ -579,7 +579,7 @@ class World:
 
     def grant_calls(self):
         """Calls of addbuyer, without the two of each address trial."""
-        return self.calls("boomstream", "addbuyer") - 2 * self.sql("select count(*) from access.address_trials")[0][0]
+        return self.calls("boomstream", "addbuyer") - 2 * self.sql("select count(*) from access.duplicate_email_probes")[0][0]
 
     def metric(self, instance, name):
         """Sum of a metric over its labels, from the instance's admin port."""
@@ -596,7 +596,7 @@ class World:
         """Counts for each stage from a pass to its grant, which show where grants are stuck."""
         stages = {
             "passes": "select count(*) from learning.lesson_progress where passed",
-            "queued students": "select lane, count(*) from access.dirty group by 1",
+            "queued students": "select lane, count(*) from access.reconcile_queue group by 1",
             "due calls": "select lane, count(*) from access.buyers where due_at <= now() group by 1",
             "grants": "select lane, state, count(*) from access.grants group by 1, 2",
         }
@@ -617,7 +617,7 @@ class World:
         eventually(
             60,
             "one grant_issued per grant in the event log",
-            lambda: self.sql("select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0]
+            lambda: self.sql("select count(*) from accounts.v_event_log where event->>'type' = 'grant_issued'")[0][0]
             >= expected,
         )
         doubled = self.sql(
@@ -642,7 +642,7 @@ class World:
         if others:
             raise Failed(f"grants in another state: {others}")
         issued = self.sql(
-            "select event->'data'->>'grant_id', count(*) from accounts.v_feed "
+            "select event->'data'->>'grant_id', count(*) from accounts.v_event_log "
             "where event->>'type' = 'grant_issued' group by 1"
         )
         if len(issued) != expected or any(n != 1 for _, n in issued):
@@ -652,7 +652,7 @@ class World:
             )
         passed = self.sql(
             "select event->'data'->>'stepik_user_id', event->'data'->>'lesson_id', count(*) "
-            "from accounts.v_feed where event->>'type' = 'lesson_passed' group by 1, 2 having count(*) > 1"
+            "from accounts.v_event_log where event->>'type' = 'lesson_passed' group by 1, 2 having count(*) > 1"
         )
         if passed:
             raise Failed(f"lesson_passed published more than once: {passed[:3]}")

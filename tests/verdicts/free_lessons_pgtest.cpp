@@ -96,7 +96,7 @@ TEST_CASE("visitors get no buyer in a group or under a device ban, whatever the 
         co_await c.wait_for_buyers(0);
     });
     CHECK(c.query_value("select distinct problem from access.v_free_video_problems") == problem);
-    CHECK(c.query_number("select n from access.v_faults where kind = 'free_lessons'") == 2);
+    CHECK(c.query_number("select n from access.v_problems where kind = 'free_lessons'") == 2);
     CHECK(c.live_buyers_in("SINGLE2").empty());
     CHECK(c.calls["addbuyer"] == 2);
 }

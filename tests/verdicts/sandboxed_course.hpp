@@ -85,8 +85,8 @@ public:
       where look_again_at > now() for update skip locked))");
         sql("update access.subscription_lists set next_at = now() where next_at > now()");
         sql(R"(
-    update access.address_trials set due_at = now() where subscription_code in (select subscription_code
-      from access.address_trials where due_at > now() for update skip locked))");
+    update access.duplicate_email_probes set due_at = now() where subscription_code in (select subscription_code
+      from access.duplicate_email_probes where due_at > now() for update skip locked))");
         sql(R"(
     update access.free_videos set claimed_until = now() where free_video_id in (select free_video_id
       from access.free_videos where claimed_until > now() for update skip locked))");
@@ -115,10 +115,10 @@ public:
     {
         return pass_time_until("nothing is left to do", [this] {
             return query_number(R"(
-    select count(*) from (select from access.dirty
+    select count(*) from (select from access.reconcile_queue
       union all select from access.students where look_again_at is not null
-      union all select from access.address_trials where due_at is not null
-      union all select from access.v_group_moves
+      union all select from access.duplicate_email_probes where due_at is not null
+      union all select from access.v_group_migrations
       union all select from access.buyers where due_at is not null or asked_until is not null) work)") == 0;
         });
     }

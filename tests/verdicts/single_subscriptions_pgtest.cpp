@@ -22,7 +22,7 @@ struct single_course : sandboxed_course
     async::task<void> wait_for_address_trial()
     {
         co_await pass_time_until("the trial", [this] {
-            return query_number("select count(*) from access.address_trials where due_at is null") > 0;
+            return query_number("select count(*) from access.duplicate_email_probes where due_at is null") > 0;
         });
     }
 
@@ -76,9 +76,9 @@ TEST_CASE("a trial that is cut off at any call has the right result and leaves n
                 c.inject = [how, left = nth](const std::string&) mutable {
                     return --left == 0 ? how : injected_fault::nothing;
                 };
-                c.sql("delete from access.address_trials");
+                c.sql("delete from access.duplicate_email_probes");
                 co_await c.wait_for_address_trial();
-                CHECK(c.query_value("select shares_address from access.address_trials") ==
+                CHECK(c.query_value("select shares_address from access.duplicate_email_probes") ==
                       (same_email == "second" ? "t" : "f"));
                 CHECK(c.live_buyers_in("SINGLE1").empty());
             }
@@ -92,7 +92,7 @@ TEST_CASE("subscriptions with one video each share one trial")
     c.attach_video(12, c.video_code(2), "SINGLE2");
     c.run_with_sandbox([&] {
         return c.until("both results", [&] {
-            return c.query_number("select count(*) from access.address_trials where shares_address") == 2;
+            return c.query_number("select count(*) from access.duplicate_email_probes where shares_address") == 2;
         });
     });
     CHECK(c.calls["addbuyer"] == 2);
@@ -125,7 +125,7 @@ TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays 
         co_await c.record_and_deliver_pass(101, 11);
         co_await c.wait_until_idle();
         CHECK(
-            c.query_value("select detail from access.v_faults where kind = 'refused'") == "Media not found");
+            c.query_value("select detail from access.v_problems where kind = 'refused'") == "Media not found");
         CHECK(c.count_events("grant_issued") == 0);
         c.check_own_codes(0);
 

@@ -17,7 +17,7 @@ CHANNELS_QUERY = """select c.*, d.invite_link,
              array(select telegram_id from telegram.channel_members m where m.channel_id = c.channel_id and m.status = 'inside') as people,
              array(select jsonb_build_object('id', message_id, 'body', body) from telegram.channel_posts p
                    where p.chat_id = c.chat_id and p.state = 'sent' order by message_id) as posts
-           from telegram.channels c left join telegram.channel_doors d using (channel_id)
+           from telegram.channels c left join telegram.channel_invite_links d using (channel_id)
            where c.admin_since is not null and c.added_by is not null and c.bot = 'main'"""
 
 

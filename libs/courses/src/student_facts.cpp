@@ -26,13 +26,13 @@ constexpr db::statement select_students{"student.courses", R"(
         reserved_path, reserved_not, h.ok as reading_ok,
         award_path, concat_ws(' ', c.map_version, h.last_structure_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
-      from catalog.v_course_heads c left join learning.v_course_health h on h.course_id = c.course_id
+      from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
       left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
           coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
         from access.v_reserved_courses order by course_id, since) reserved on reserved.course_id = c.course_id
       left join (select course_id, min(path) as award_path from catalog.v_award_courses group by course_id) awarded
         on awarded.course_id = c.course_id
-      left join catalog.v_access_ends ends on ends.course_id = c.course_id)
+      left join catalog.v_access_expiries ends on ends.course_id = c.course_id)
     select u.user_id, u.stepik_user_id, u.has_code,
       array(select course_id from learning.v_token_courses where not exists (
         select from accounts.v_stepik_connections k where k.stepik_user_id = u.stepik_user_id
@@ -40,8 +40,8 @@ constexpr db::statement select_students{"student.courses", R"(
             where lost.stepik_user_id = k.stepik_user_id and lost.connection_id = k.connection_id))) as to_connect,
       exists (select from access.v_requests where user_id = u.user_id
         and (kind <> 'grant' or for_student is not null)) as has_words,
-      exists (select from access.v_used_up where user_id = u.user_id) as lacks_devices, s.*
-    from accounts.v_students u left join accounts.v_stepik_notes note on note.user_id = u.user_id
+      exists (select from access.v_exhausted_activations where user_id = u.user_id) as lacks_devices, s.*
+    from accounts.v_students u left join accounts.v_unverified_stepik_ids note on note.user_id = u.user_id
     left join lateral (
       select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_read_at, e.left_at, e.is_teacher,
         coalesce(e.date_joined, e.first_seen_at) as joined_at, own.access_until as own_end,
@@ -54,7 +54,7 @@ constexpr db::statement select_students{"student.courses", R"(
         done.*, given.*, had.*, seen.*
       from heads c left join learning.v_enrolments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
-      left join accounts.v_student_ends own on own.user_id = u.user_id and own.course_id = c.course_id
+      left join accounts.v_student_expiries own on own.user_id = u.user_id and own.course_id = c.course_id
       cross join lateral (
         select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,
             coalesce((date_part('epoch', passed_after) * 1000000)::bigint, 0)]) as progress,
@@ -81,7 +81,7 @@ constexpr db::statement select_students{"student.courses", R"(
           as entitlements from access.v_entitlements
         where user_id = u.user_id and course_id = c.course_id and (until is null or until > now())) had
       cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching
-        from accounts.v_watching where user_id = u.user_id and course_id = c.course_id) seen
+        from accounts.v_playback_positions where user_id = u.user_id and course_id = c.course_id) seen
       where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
         or own.access_until is not null) s on true
     where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)"};
@@ -110,7 +110,7 @@ constexpr db::statement select_provider{"student.provider",
     " from access.v_provider_health where course_id = $1"};
 
 constexpr db::statement select_used_up{"student.used_up",
-    "select subscription_code, boom_media from access.v_used_up where user_id = $1 and course_id = $2"};
+    "select subscription_code, boom_media from access.v_exhausted_activations where user_id = $1 and course_id = $2"};
 
 constexpr db::statement select_may_open{"student.may_open_own",
     "select exists (select from accounts.v_roles where user_id = $1"

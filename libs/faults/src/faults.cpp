@@ -18,7 +18,7 @@ constexpr db::statement select_faults{"faults.read", R"(
     select array_position($1::text[], kind) as nth, course_id, course_title,
       case when kind = any ($5::text[]) then user_id end as user_id, min(since) as since, sum(n)::bigint as n,
       sum(people)::bigint as people, detail, reasons, 1 as rows
-    from catalog.v_open_faults
+    from catalog.v_open_problems
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
     group by slice, kind, course_id, course_title, 4, detail, reasons
     order by 1, since, course_id, 4, detail limit $6)",
@@ -31,7 +31,7 @@ constexpr db::statement select_by_course{"faults.read_by_course", R"(
       count(distinct (slice, case when kind = any ($5::text[]) then user_id end, detail, reasons)) as rows,
       coalesce(string_agg(distinct nullif(detail, ''), '; '), '') as detail,
       jsonb_path_query_array(jsonb_agg(distinct reasons), '$[*][*]') as reasons
-    from catalog.v_open_faults
+    from catalog.v_open_problems
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
     group by kind, course_id, course_title order by 1, since, course_id)",
     db::keep_custom_plan};

@@ -8,7 +8,7 @@ namespace coursegate::site {
 namespace {
 
 constexpr db::statement select_course_titles{"site.course_titles",
-    "select course_id, coalesce(nullif(title, ''), course_id::text) as title from catalog.v_course_heads"
+    "select course_id, coalesce(nullif(title, ''), course_id::text) as title from catalog.v_course_titles"
     " where $1::bigint[] is null or course_id = any ($1) order by title, course_id"};
 
 } // namespace

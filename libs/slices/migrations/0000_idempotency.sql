@@ -1,6 +1,6 @@
 -- Stored responses: a write that is sent twice with one Idempotency-Key happens once.
 
-create table kept_answers (
+create table idempotency_keys (
     who text not null, -- one caller's keys never meet another's
     key text not null,
     route text not null, -- 'POST /v1/grants'
@@ -10,4 +10,4 @@ create table kept_answers (
     created_at timestamptz not null default now(),
     primary key (who, key)
 );
-create index kept_answers_by_age on kept_answers (created_at);
+create index idempotency_keys_by_age on idempotency_keys (created_at);

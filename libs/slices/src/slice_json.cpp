@@ -300,7 +300,7 @@ encrypted_column read_encrypted_column(const object_reader& m, const slice& owne
 // The encrypted columns of the tables that every slice has.
 std::vector<encrypted_column> builtin_encrypted_columns(const std::string& schema)
 {
-    return {{schema + ".kept_answers", "answer_box", {"who", "key"}},
+    return {{schema + ".idempotency_keys", "answer_box", {"who", "key"}},
         {schema + ".mail_queue", "secret_box", {"letter_id"}},
         {schema + ".lookup_key", "key_box", {"only_one"}}};
 }
@@ -352,7 +352,7 @@ void read_storage(const object_reader& m, slice& out)
     out.in_use = read_own_tables(m, "in_use", out);
     out.disposable = read_own_tables(m, "disposable", out);
     for (const auto* table :
-        {"call_budgets", "call_holders", "inbox", "kept_answers", "leases", "lookup_key", "mail_queue"})
+        {"call_budgets", "call_holders", "inbox", "idempotency_keys", "leases", "lookup_key", "mail_queue"})
         out.disposable.push_back(first + "." + table);
     out.boxes = builtin_encrypted_columns(first);
     m.for_each_object(

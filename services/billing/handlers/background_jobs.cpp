@@ -51,7 +51,7 @@ async::task<void> run_ledger_check(db::pool& db)
         "coursegate_ledger_errors", "Orders whose payments, refunds and ledger entries do not balance");
     const auto imbalances = co_await db.transact(check_ledger_balances);
     if (imbalances > shown.value())
-        log::error("ledger_faults", {{"orders", imbalances}});
+        log::error("ledger_errors", {{"orders", imbalances}});
     shown.set(imbalances);
 }
 

@@ -32,7 +32,7 @@ constexpr db::statement delete_lookups{"billing.purge_gift_lookups",
     "delete from billing.gift_lookups where asked_at < now() - interval '1 day'"};
 
 constexpr db::statement select_lent{"billing.is_lent_by_another", R"(
-    select from accounts.v_lent_sessions s join billing.product_contents c on c.course_id <> all (s.courses)
+    select from accounts.v_delegated_sessions s join billing.product_contents c on c.course_id <> all (s.courses)
     where s.session_id = $1 and c.product_id = $2 limit 1)"};
 
 } // namespace

@@ -28,24 +28,24 @@ constexpr base::enum_names<resolution, 3> resolution_names{
     {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};
 
 constexpr db::statement insert_discrepancy{"billing.add_difference", R"(
-    insert into billing.differences (difference_id, kind, account_id, object_id, payment_id, order_id,
+    insert into billing.discrepancies (difference_id, kind, account_id, object_id, payment_id, order_id,
       our_amount, our_currency, their_amount, their_currency)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, object_id, kind) do nothing)"};
 
 constexpr db::statement select_discrepancies{"billing.differences_of", R"(
-    select d.*, a.seller_id, a.provider, o.number from billing.differences d
+    select d.*, a.seller_id, a.provider, o.number from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
     where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.difference_id)"};
 
 constexpr db::statement lock_discrepancy{"billing.lock_difference", R"(
     select d.*, a.seller_id, a.provider, o.number,
       (select p.object_id from billing.payments p where p.payment_id = d.payment_id) as payment_object_id
-    from billing.differences d
+    from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
     where d.difference_id = $1 and d.settled_at is null for update of d)"};
 
 constexpr db::statement update_settled{"billing.settle_difference",
-    "update billing.differences set settled_at = now(), settled_by = $2, remedy = $3 where difference_id = $1"};
+    "update billing.discrepancies set settled_at = now(), settled_by = $2, remedy = $3 where difference_id = $1"};
 
 // Marks the payment as succeeded, with the provider's amount and currency.
 constexpr db::statement update_corrected{"billing.correct_payment",

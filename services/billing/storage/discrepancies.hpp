@@ -1,4 +1,4 @@
-// billing.differences: mismatches between a provider's records and ours. The money is neither credited nor refunded
+// billing.discrepancies: mismatches between a provider's records and ours. The money is neither credited nor refunded
 // until staff decide. We find discrepancies when we read a payment, and in the hourly reconciliation with the
 // provider's list.
 #pragma once

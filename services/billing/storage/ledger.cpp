@@ -15,7 +15,7 @@ constexpr db::statement insert_entries{"billing.book", R"(
     on conflict (booking, account) do nothing)"};
 
 constexpr db::statement lock_check_cursor{"billing.lock_check_cursor",
-    "select seen_entry, seen_number from billing.ledger_look for update skip locked"};
+    "select seen_entry, seen_number from billing.ledger_check_cursor for update skip locked"};
 
 constexpr db::statement select_new_entries{"billing.new_ledger_entries", R"(
     select max(entry_id) as last, array_agg(distinct order_id)::text[] as orders
@@ -26,7 +26,7 @@ constexpr db::statement select_older{"billing.older_orders_to_check", R"(
     from (select ordinal, order_id from billing.orders where ordinal > $1 order by ordinal limit $2) o having count(*) > 0)"};
 
 constexpr db::statement update_check_cursor{"billing.update_check_cursor",
-    "update billing.ledger_look set seen_entry = $1, seen_number = $2, looked_at = now()"};
+    "update billing.ledger_check_cursor set seen_entry = $1, seen_number = $2, looked_at = now()"};
 
 // For each order, the ledger's sums next to the payments and refunds that they must equal.
 constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
@@ -44,15 +44,15 @@ constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
     cross join lateral (select coalesce(sum(r.amount) filter (where r.state = 'returned'), 0)::bigint as sent_back,
         coalesce(sum(r.amount) filter (where r.state <> 'returned'), 0)::bigint as under_way
       from billing.refunds r join billing.payments using (payment_id) where order_id = o.order_id) r
-    where o.order_id = any ($1) or o.order_id in (select order_id from billing.ledger_faults))"};
+    where o.order_id = any ($1) or o.order_id in (select order_id from billing.ledger_errors))"};
 
 constexpr db::statement write_imbalances{"billing.write_imbalances", R"(
-    with good as (delete from billing.ledger_faults where order_id <> all ($1))
-    insert into billing.ledger_faults as f (order_id, what) select * from unnest($1::uuid[], $2::text[])
+    with good as (delete from billing.ledger_errors where order_id <> all ($1))
+    insert into billing.ledger_errors as f (order_id, what) select * from unnest($1::uuid[], $2::text[])
     on conflict (order_id) do update set what = excluded.what where f.what <> excluded.what)"};
 
 constexpr db::statement count_imbalances{
-    "billing.count_imbalances", "select count(*) as faults from billing.ledger_faults"};
+    "billing.count_imbalances", "select count(*) as faults from billing.ledger_errors"};
 
 constexpr int new_entries_per_check = 20'000;
 constexpr int older_orders_per_check = 500;

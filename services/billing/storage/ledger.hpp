@@ -23,7 +23,7 @@ bool post_to_ledger(
 
 // Checks orders against their payments, refunds and ledger transactions: orders with new entries since the last check,
 // orders with known imbalances, and the next batch of older orders. Any number of instances may call it. Returns the
-// number of orders with imbalances; billing.ledger_faults describes each imbalance.
+// number of orders with imbalances; billing.ledger_errors describes each imbalance.
 int check_ledger_balances(db::transaction& tx);
 
 } // namespace coursegate::billing

@@ -80,7 +80,7 @@ constexpr db::statement select_former_guest{"billing.order_of_former_guest", R"(
     where p.is_restricted and p.happens_at > now() and l.happens_at > now() and o.state = 'paid' and o.total = 0
       and not exists (select from billing.v_listing_guests g
         where g.item_id = p.product_id and g.slice = p.listed_by and g.user_id = o.user_id)
-      and not exists (select from accounts.v_joined_accounts j where j.user_id = o.user_id)
+      and not exists (select from accounts.v_merged_accounts j where j.user_id = o.user_id)
     limit 1 for no key update of o skip locked)"};
 
 } // namespace

@@ -31,7 +31,7 @@ constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
         select order_id from billing.orders
         where state = 'paid' and term in ('month', 'year') and not reminded and ends_at < now() + interval '3 days'
         order by ends_at limit $1 for no key update skip locked))
-    returning o.*, (select code from billing.codes where code_id = o.code_id),
+    returning o.*, (select code from billing.promo_codes where code_id = o.code_id),
       (o.contents -> 0 ->> 'course_id')::bigint as first_course,
       ends_at > now() and not exists (select from billing.orders n where n.user_id = o.user_id
         and billing.is_repeat_purchase(n, o) and n.state = 'paid' and n.ends_at > o.ends_at)
@@ -43,7 +43,7 @@ constexpr db::statement select_deleted_user_orders{"billing.select_deleted_user_
     "select order_id from billing.orders where user_id = $1 for no key update"};
 
 constexpr db::statement delete_user_attempts{
-    "billing.delete_user_attempts", "delete from billing.code_tries where user_id = $1"};
+    "billing.delete_user_attempts", "delete from billing.promo_code_attempts where user_id = $1"};
 
 constexpr db::statement cancel_waiting{"billing.cancel_waiting",
     "update billing.orders set state = $3 where order_id = any ($1) and state = any ($2) returning order_id"};
@@ -57,7 +57,7 @@ constexpr db::statement insert_retained_orders{"billing.retain_orders", R"(
 
 constexpr db::statement delete_retained_orders{"billing.purge_retained_orders", R"(
     delete from billing.retained_orders
-    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
 // A seat in a course becomes free. Goods keep their seats, because a friend may hold the ticket.
 constexpr db::statement update_pseudonym{"billing.update_pseudonym", R"(
@@ -81,7 +81,7 @@ constexpr db::statement delete_old{"billing.purge_orders", R"(
       returned as (delete from billing.refunds where payment_id in (select payment_id from paid)),
       argued as (delete from billing.disputes where payment_id in (select payment_id from paid)),
       entitled as (delete from billing.entitlements where order_id in (select order_id from old)),
-      differed as (delete from billing.differences
+      differed as (delete from billing.discrepancies
         where order_id in (select order_id from old) or payment_id in (select payment_id from paid))
     delete from billing.orders where order_id in (select order_id from old))"};
 

@@ -48,8 +48,8 @@ constexpr db::statement expire_older{"billing.expire_older_orders", R"(
 // The code that was entered, and the codes of buyer $3's open orders. By id, so two buyers who swap codes do not
 // deadlock.
 constexpr db::statement lock_codes{"billing.lock_codes", R"(
-    select from billing.codes where code_id in (
-      select code_id from billing.codes join billing.products p using (seller_id) where p.product_id = $1 and code = $2
+    select from billing.promo_codes where code_id in (
+      select code_id from billing.promo_codes join billing.products p using (seller_id) where p.product_id = $1 and code = $2
       union select code_id from billing.orders where user_id = $3 and state = 'open')
     order by code_id for no key update)"};
 
@@ -79,7 +79,7 @@ constexpr db::statement select_code{"billing.code_to_use", R"(
           and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = c.code_id and paid_at is null))
         else 0 end as left_over,
       c.most_per_person - uses.kept as left_for_buyer
-    from billing.products p join billing.codes c using (seller_id), lateral (
+    from billing.products p join billing.promo_codes c using (seller_id), lateral (
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
       from (select o.state = 'open' and o.product_id = $1 and o.user_id = $2
               and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
@@ -87,7 +87,7 @@ constexpr db::statement select_code{"billing.code_to_use", R"(
     where p.product_id = $1 and c.code = $3)"};
 
 constexpr db::statement select_is_full{
-    "billing.is_code_full", "select from billing.codes where code_id = $1 and taken >= most_uses"};
+    "billing.is_code_full", "select from billing.promo_codes where code_id = $1 and taken >= most_uses"};
 
 // Ends the payment window of one order that has held a use for too long; expire_orders() closes that order. Only a
 // buyer with fewer unpaid orders takes a use over, so hoarders can't take it back. The code is locked already, and
@@ -115,7 +115,7 @@ constexpr db::statement insert_order{"billing.insert_order", R"(
     on conflict (order_id) do nothing)"};
 
 constexpr db::statement claim_code_use{
-    "billing.claim_code_use", "update billing.codes set taken = taken + 1 where code_id = $1"};
+    "billing.claim_code_use", "update billing.promo_codes set taken = taken + 1 where code_id = $1"};
 
 // An address that another author entered may lead to that author. The account that the giver created for the person
 // takes priority: it reveals nothing to the giver, and the gift follows when the person verifies the address.

@@ -37,7 +37,7 @@ constexpr db::statement select_buyer{
 // Late money also finds the product owned if the buyer has reached the limit for one person meanwhile, or has
 // bought the time of a subscription's period again.
 constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id), at_hand,
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
       code_id is not null and not holds_use as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in))
@@ -48,7 +48,7 @@ constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     from billing.orders o, billing.order_balance(o.order_id) where order_id = $1)"};
 
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
-    with taken as (update billing.codes c set taken = taken + 1 from billing.orders o
+    with taken as (update billing.promo_codes c set taken = taken + 1 from billing.orders o
         where o.order_id = $1 and c.code_id = o.code_id and (most_uses is null or taken < most_uses)
           and (select count(*) from billing.orders_of_person(o.user_id) u where u.code_id = c.code_id and u.holds_use)
             < most_per_person
@@ -75,7 +75,7 @@ constexpr db::statement update_paid{"billing.pay_order", R"(
               and billing.is_repeat_purchase(n, e) and n.term in ('days', 'month', 'year')
             order by e.ends_at desc limit 1) last on true
           where n.order_id = $1) b
-    where o.order_id = b.order_id returning o.*, (select code from billing.codes where code_id = o.code_id),
+    where o.order_id = b.order_id returning o.*, (select code from billing.promo_codes where code_id = o.code_id),
       array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses,
       (select has_open_amount from billing.products p where p.product_id = o.product_id))"};
 
@@ -98,7 +98,7 @@ constexpr db::statement delete_entitlements{"billing.end_rights", R"(
     select course_id from ended union select course_id from billing.v_bought_goods where order_id = $1)"};
 
 constexpr db::statement select_refund_succeeded{"billing.refund_succeeded", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id), r.amount, r.decided_by,
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id), r.amount, r.decided_by,
       (select min((c ->> 'course_id')::bigint) from jsonb_array_elements(o.contents) c) as course_id
     from billing.refunds r join billing.payments p using (payment_id) join billing.orders o using (order_id) where refund_id = $1)"};
 

@@ -20,10 +20,10 @@ constexpr db::statement prefer_indexes{"billing.plan_by_index",
     "select set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)"};
 
 constexpr db::statement select_order{"billing.order", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o where order_id = $1)"};
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o where order_id = $1)"};
 
 constexpr db::statement select_order_to_change{"billing.order_to_change", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where order_id = $1 for no key update of o)"};
 
 constexpr db::statement lock_orders{"billing.lock_orders_of_buyer",
@@ -36,15 +36,15 @@ constexpr db::statement update_email{
     "billing.update_email", "update billing.orders set email = $2 where order_id = $1 and email = ''"};
 
 constexpr db::statement select_orders_of{"billing.orders_of", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where user_id = $1 order by created_at desc, number desc)"};
 
 constexpr db::statement search_sold{"billing.search_orders", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where seller_id = $1 and ($2 = '' or number = $6 or accounts.search_matches(billing.email_search_key(email), $2)
         or order_id = any ($7) or product_id in (select product_id from billing.products
           where seller_id = $1 and (product_id = any ($7) or accounts.search_matches(accounts.search_key(title), $2)))
-        or code_id in (select code_id from billing.codes where seller_id = $1 and code = any ($8))
+        or code_id in (select code_id from billing.promo_codes where seller_id = $1 and code = any ($8))
         or order_id in (select p.order_id from billing.payments p
           join billing.provider_accounts a using (account_id) left join billing.refunds r using (payment_id)
           where a.seller_id = $1
@@ -69,7 +69,7 @@ constexpr db::statement update_expiry{"billing.wait_for_money",
 
 constexpr db::statement free_uses{"billing.release_uses", R"(
     with freed as (update billing.orders set holds_use = false where order_id = any ($1) and holds_use returning code_id)
-    update billing.codes c set taken = taken - f.uses
+    update billing.promo_codes c set taken = taken - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
 constexpr db::statement select_locale{

@@ -12,14 +12,14 @@ namespace {
 // Asks the listing, too: it may have moved while billing was down. Locks the orders, so that the next statement
 // sees each refund that is being decided.
 constexpr db::statement lock_due_prepayments{"billing.lock_due_prepayments", R"(
-    select s.payment_id from billing.second_receipts s join billing.products p using (product_id)
+    select s.payment_id from billing.final_receipts s join billing.products p using (product_id)
     join billing.payments m using (payment_id) join billing.orders o using (order_id)
     where s.state = 'waiting' and p.happens_at <= now() and exists (select from billing.v_listings l
         where l.item_id = p.product_id and l.slice = p.listed_by and l.happens_at <= now())
     limit 200 for no key update of s, o skip locked)"};
 
 constexpr db::statement set_final_receipt_amounts{"billing.set_final_receipt_amounts", R"(
-    update billing.second_receipts s set amount = greatest(x.amount, 0), earlier_refunds = x.refunds, due_at = now(),
+    update billing.final_receipts s set amount = greatest(x.amount, 0), earlier_refunds = x.refunds, due_at = now(),
       state = case when x.amount > 0 then 'due' else 'needless' end, look_at = case when x.amount > 0 then now() end
     from (select p.payment_id, array(select refund_id from billing.refunds r where r.payment_id = p.payment_id) as refunds,
         p.amount - (select coalesce(sum(amount), 0) from billing.refunds r where r.payment_id = p.payment_id)
@@ -28,8 +28,8 @@ constexpr db::statement set_final_receipt_amounts{"billing.set_final_receipt_amo
     where s.payment_id = x.payment_id and s.state = 'waiting')"};
 
 constexpr db::statement lease_final_receipts{"billing.lease_final_receipts", R"(
-    with taken as (update billing.second_receipts set looks = looks + 1, look_at = now() + interval '90 seconds'
-        where payment_id = any (array(select payment_id from billing.second_receipts where look_at <= now()
+    with taken as (update billing.final_receipts set looks = looks + 1, look_at = now() + interval '90 seconds'
+        where payment_id = any (array(select payment_id from billing.final_receipts where look_at <= now()
           order by look_at limit $1 for no key update skip locked))
         returning *)
     select t.payment_id, t.amount, t.looks, p.currency, coalesce(p.object_id, '') as object_id, o.title, o.email, a.*,
@@ -38,13 +38,13 @@ constexpr db::statement lease_final_receipts{"billing.lease_final_receipts", R"(
     join billing.orders o using (order_id))"};
 
 constexpr db::statement update_final_receipt{"billing.update_final_receipt", R"(
-    update billing.second_receipts set state = $2, look_at = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
+    update billing.final_receipts set state = $2, look_at = $3, object_id = coalesce(nullif($4, ''), object_id), detail = $5,
       due_at = case when $2 = 'by_hand' then now() else due_at end
     where payment_id = $1 and state = 'due')"};
 
 constexpr db::statement select_final_receipts{"billing.select_final_receipts", R"(
     select s.state, a.issues_receipts as is_automatic, coalesce(s.amount, m.amount) as amount, m.currency, p.happens_at
-    from billing.payments m join billing.second_receipts s using (payment_id)
+    from billing.payments m join billing.final_receipts s using (payment_id)
     join billing.provider_accounts a using (account_id) join billing.products p using (product_id)
     where m.order_id = $1 and s.state <> 'needless' and (s.state <> 'waiting'
       or m.amount > (select coalesce(sum(amount), 0) from billing.refunds r where r.payment_id = m.payment_id))
@@ -53,7 +53,7 @@ constexpr db::statement select_final_receipts{"billing.select_final_receipts", R
 } // namespace
 
 const db::due_condition final_receipt_is_due{std::chrono::seconds(2), R"(
-    (select min(look_at) from billing.second_receipts) <= now() or exists (select from billing.second_receipts s
+    (select min(look_at) from billing.final_receipts) <= now() or exists (select from billing.final_receipts s
       join billing.products p using (product_id) where s.state = 'waiting' and p.happens_at <= now()))"};
 
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit)

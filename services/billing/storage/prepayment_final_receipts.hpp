@@ -1,4 +1,4 @@
-// billing.second_receipts: the receipt that settles a prepayment on the day for which the money was paid.
+// billing.final_receipts: the receipt that settles a prepayment on the day for which the money was paid.
 //
 // The amount is committed before the provider is called, and the payment's id is the call's key. After a crash
 // at any point the receipt is looked up at the provider first, so it is issued once.

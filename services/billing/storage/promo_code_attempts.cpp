@@ -8,18 +8,18 @@ namespace {
 constexpr int max_invalid_codes_per_hour = 10;
 
 constexpr db::statement upsert_attempt{"billing.upsert_attempt", R"(
-    insert into billing.code_tries as t (user_id, wrong) select $1::uuid, 1
-    where $2::int > (select coalesce(sum(wrong), 0) from billing.code_tries where since > now() - interval '1 hour'
+    insert into billing.promo_code_attempts as t (user_id, wrong) select $1::uuid, 1
+    where $2::int > (select coalesce(sum(wrong), 0) from billing.promo_code_attempts where since > now() - interval '1 hour'
       and user_id in (select other_id from accounts.v_same_person where user_id = $1))
     on conflict (user_id) do update set wrong = case when t.since > now() - interval '1 hour' then t.wrong + 1 else 1 end,
       since = case when t.since > now() - interval '1 hour' then t.since else now() end
     where t.wrong < $2 or t.since <= now() - interval '1 hour' returning wrong)"};
 
 constexpr db::statement update_attempt{"billing.update_attempt",
-    "update billing.code_tries set wrong = wrong - 1 where user_id = $1 and wrong > 0"};
+    "update billing.promo_code_attempts set wrong = wrong - 1 where user_id = $1 and wrong > 0"};
 
 constexpr db::statement delete_attempts{
-    "billing.delete_attempts", "delete from billing.code_tries where since <= now() - interval '1 hour'"};
+    "billing.delete_attempts", "delete from billing.promo_code_attempts where since <= now() - interval '1 hour'"};
 
 } // namespace
 

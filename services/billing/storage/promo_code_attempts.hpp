@@ -1,4 +1,4 @@
-// billing.code_tries: how many wrong promo codes a user has entered within an hour. Each function is one statement, so
+// billing.promo_code_attempts: how many wrong promo codes a user has entered within an hour. Each function is one statement, so
 // db::pool::autocommit is enough.
 #pragma once
 

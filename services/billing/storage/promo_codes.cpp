@@ -21,20 +21,20 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_codes_of_seller{"billing.codes_of",
-    "select * from billing.codes where seller_id = $1 order by created_at desc, code_id desc"};
+    "select * from billing.promo_codes where seller_id = $1 order by created_at desc, code_id desc"};
 
 constexpr db::statement select_code_named{
-    "billing.find_code_named", "select * from billing.codes where seller_id = $1 and code = $2"};
+    "billing.find_code_named", "select * from billing.promo_codes where seller_id = $1 and code = $2"};
 
 constexpr db::statement select_code{
-    "billing.find_code", "select * from billing.codes where code_id = $1 for update"};
+    "billing.find_code", "select * from billing.promo_codes where code_id = $1 for update"};
 
 // Serializes two saves of the same code, without blocking orders.
 constexpr db::statement lock_seller{
     "billing.lock_seller", "select from billing.sellers where seller_id = $1 for no key update"};
 
 constexpr db::statement upsert_code{"billing.save_code", R"(
-    insert into billing.codes (code_id, seller_id, code, percent, amount, currency, product_id, most_uses, most_per_person,
+    insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, product_id, most_uses, most_per_person,
       until, is_on)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
     on conflict (code_id) do update set code = excluded.code, percent = excluded.percent, amount = excluded.amount,

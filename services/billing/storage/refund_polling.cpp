@@ -20,7 +20,7 @@ constexpr db::statement lease_refunds{"billing.lease_refunds", R"(
     select t.refund_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.looks,
       t.amount, coalesce(t.pieces, 1) as pieces, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
       coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
-      p.is_prepayment, exists (select from billing.second_receipts s where s.payment_id = p.payment_id
+      p.is_prepayment, exists (select from billing.final_receipts s where s.payment_id = p.payment_id
         and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refunds)) as is_after_second_receipt,
       n.telegram_id, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)

@@ -57,7 +57,7 @@ constexpr db::statement select_request_recipients{"billing.select_request_recipi
       where c.seller_id = $1 and r.role = 'author'
       union select m.user_id from accounts.v_team_members m join billing.seller_courses c using (course_id)
       where c.seller_id = $1
-      union select user_id from billing.sale_notices where seller_id = $1) p
+      union select user_id from billing.sale_notification_settings where seller_id = $1) p
     where billing.can_manage_shop(user_id, $1, '{sales,refunds}'))"};
 
 constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(

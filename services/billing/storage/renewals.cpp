@@ -50,7 +50,7 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
             and (t.created_at, t.subscription_id) > (s.created_at, s.subscription_id)) as is_replaced,
       coalesce(due.state = 'cancelled', false) as is_order_cancelled,
       coalesce(due.state = 'expired', false) as is_order_expired,
-      coalesce(s.lost_cancel_reason, (select 'erasure' from accounts.v_ended_accounts
+      coalesce(s.lost_cancel_reason, (select 'erasure' from accounts.v_closed_accounts
         where user_id = o.user_id and joined_to is null)) as lost_cancel_reason,
       charge.state as charge_state, charge.detail as charge_detail,
       case when o.currency = 'XTR' then now() > s.renews_at + interval '30 days' or exists (
@@ -116,7 +116,7 @@ constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
 constexpr db::statement select_chargeable{"billing.may_charge", R"(
     select from billing.payments p join billing.orders o using (order_id) join billing.subscriptions s using (subscription_id)
     where p.payment_id = $1 and o.state = 'open' and o.ends_at > now() and s.lost_cancel_reason is null
-      and not exists (select from accounts.v_ended_accounts where user_id = o.user_id and joined_to is null))"};
+      and not exists (select from accounts.v_closed_accounts where user_id = o.user_id and joined_to is null))"};
 
 constexpr db::statement update_woken{"billing.wake_subscription", R"(
     update billing.subscriptions set due_at = now()

@@ -15,7 +15,7 @@ constexpr db::statement lock_code_request{"billing.lock_code_request",
 constexpr db::statement select_code_requests{"billing.select_code_requests", R"(
     select r.*, p.seller_id from billing.v_requested_codes r join billing.products p using (product_id)
     where r.until > now() and coalesce(r.code_id = $1::uuid, true)
-      and not exists (select from billing.codes c where c.code_id = r.code_id))"};
+      and not exists (select from billing.promo_codes c where c.code_id = r.code_id))"};
 
 } // namespace
 

@@ -16,20 +16,20 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_frequency{
-    "billing.select_frequency", "select how from billing.sale_notices where seller_id = $1 and user_id = $2"};
+    "billing.select_frequency", "select how from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
 
 constexpr db::statement upsert_frequency{"billing.upsert_frequency", R"(
-    insert into billing.sale_notices (seller_id, user_id, how) values ($1, $2, $3)
+    insert into billing.sale_notification_settings (seller_id, user_id, how) values ($1, $2, $3)
     on conflict (seller_id, user_id) do update set how = excluded.how, told_until = now()
-    where sale_notices.how <> excluded.how)"};
+    where sale_notification_settings.how <> excluded.how)"};
 
 constexpr db::statement delete_frequency{
-    "billing.delete_frequency", "delete from billing.sale_notices where seller_id = $1 and user_id = $2"};
+    "billing.delete_frequency", "delete from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
 
 // Here and below: a person is notified only while they work in the shop.
 constexpr db::statement select_order_recipients{"billing.select_order_recipients", R"(
     select n.user_id, s.locale, o.number, o.title, o.quantity, o.total, o.currency, o.full_price = 0 as is_free, o.is_test
-    from billing.orders o join billing.sale_notices n using (seller_id)
+    from billing.orders o join billing.sale_notification_settings n using (seller_id)
     join accounts.v_notice_settings s on s.user_id = n.user_id
     where o.order_id = $1 and n.how = 'each'
       and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}'))"};
@@ -38,12 +38,12 @@ constexpr db::statement select_order_recipients{"billing.select_order_recipients
 constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
     with before as (
         select n.seller_id, n.user_id, s.locale, n.told_until
-        from billing.sale_notices n join accounts.v_notice_settings s using (user_id)
+        from billing.sale_notification_settings n join accounts.v_notice_settings s using (user_id)
         where n.how = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
             > date_trunc('day', (n.told_until at time zone s.time_zone) - interval '19 hours')
           and billing.can_manage_shop(n.user_id, n.seller_id, '{sales}')
         for update of n skip locked),
-      due as (update billing.sale_notices n set told_until = now() from before
+      due as (update billing.sale_notification_settings n set told_until = now() from before
         where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)
     select d.user_id, d.locale, d.seller_id, now() as at, o.currency, count(*)::int as orders, sum(o.total)::bigint as total
     from due d join billing.orders o using (seller_id)
@@ -51,7 +51,7 @@ constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
     group by 1, 2, 3, 5 order by 1, 3, 5)"};
 
 constexpr db::statement delete_former_subscribers{"billing.delete_former_subscribers", R"(
-    delete from billing.sale_notices n
+    delete from billing.sale_notification_settings n
     where not exists (select from accounts.v_notice_settings s where s.user_id = n.user_id))"};
 
 std::string format_total(const pqxx::row& r)

@@ -1,4 +1,4 @@
-// billing.sale_notices: which of a seller's staff are notified of paid orders, and how often.
+// billing.sale_notification_settings: which of a seller's staff are notified of paid orders, and how often.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

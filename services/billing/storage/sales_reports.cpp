@@ -40,7 +40,7 @@ constexpr db::statement select_currencies{"billing.currencies_of", R"(
     group by 1 order by sum(times) desc, 1)"};
 
 constexpr db::statement select_imbalances{"billing.unowned_money", R"(
-    select o.order_id, o.number, f.what from billing.ledger_faults f join billing.orders o using (order_id)
+    select o.order_id, o.number, f.what from billing.ledger_errors f join billing.orders o using (order_id)
     where o.seller_id = $1 order by o.number)"};
 
 currency read_currency(const pqxx::row& r)

@@ -33,12 +33,12 @@ constexpr db::statement clear_old_networks{"billing.clear_old_networks", R"(
       where network is not null and created_at < now() - interval '1 day' limit $1 for no key update skip locked)))"};
 
 constexpr db::statement select_holding_order{"billing.holding_order", R"(
-    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where product_id = $1 and user_id = $2 and state = 'open' and holds_places order by expires_at desc limit 1)"};
 
 // Paying an order frees the codes of the buyer's other open orders.
 constexpr db::statement lock_codes_of_late_buyer{"billing.lock_codes_of_late_buyer", R"(
-    select from billing.codes where code_id in (
+    select from billing.promo_codes where code_id in (
       select o.code_id from billing.orders late join billing.orders o using (user_id)
       where late.order_id = $1 and (o.order_id = $1 or o.state = 'open'))
     order by code_id for no key update)"};
@@ -82,13 +82,13 @@ constexpr db::statement select_stock_level{"billing.stock_level", R"(
 // One statement, so that counters and orders are those of one moment.
 constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
     with next as (select stock_id from billing.stocks
-        where stock_id > all (select seen_stock from billing.ledger_look where seen_stock is not null)
+        where stock_id > all (select seen_stock from billing.ledger_check_cursor where seen_stock is not null)
         order by stock_id limit 100),
-      noted as (update billing.ledger_look
+      noted as (update billing.ledger_check_cursor
         set seen_stock = (select stock_id from next order by stock_id offset 99))
     select s.stock_id, format('stock %s, taken places: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as what
     from billing.stocks s, billing.count_seats(s.of_product, s.sources) c
-    where s.stock_id = any (array(select stock_id from next union select order_id from billing.ledger_faults))
+    where s.stock_id = any (array(select stock_id from next union select order_id from billing.ledger_errors))
       and s.taken <> c.taken)"};
 
 } // namespace

@@ -76,7 +76,7 @@ struct stock_level
 std::optional<stock_level> stock_level_of(db::transaction& tx, const base::uuid& product_id);
 
 // Compares the next stocks, and those that were wrong, with their orders. Returns each wrong stock's id and a
-// description of the mismatch. The caller has locked billing.ledger_look.
+// description of the mismatch. The caller has locked billing.ledger_check_cursor.
 std::vector<std::pair<base::uuid, std::string>> find_inconsistent_stocks(db::transaction& tx);
 
 } // namespace coursegate::billing

@@ -25,12 +25,12 @@ constexpr db::statement select_sellers{"billing.sellers", R"(
     select s.seller_id, s.name, s.contact, c.course_id, c.for_buyers_since, c.free_lessons,
       coalesce(nullif(h.title, ''), c.course_id::text) as title
     from billing.sellers s join billing.seller_courses c using (seller_id)
-    left join catalog.v_course_heads h using (course_id)
+    left join catalog.v_course_titles h using (course_id)
     where $1::uuid is null or s.seller_id = $1
     order by s.created_at, s.seller_id, title, c.course_id)"};
 
 constexpr db::statement select_unsold_courses{"billing.courses_to_sell", R"(
-    select h.course_id, coalesce(nullif(h.title, ''), h.course_id::text) as title from catalog.v_course_heads h
+    select h.course_id, coalesce(nullif(h.title, ''), h.course_id::text) as title from catalog.v_course_titles h
     where not exists (select from billing.seller_courses c where c.course_id = h.course_id)
     order by title, h.course_id)"};
 
@@ -40,7 +40,7 @@ constexpr db::statement upsert_seller{"billing.save_seller",
 
 constexpr db::statement insert_sold_courses{"billing.sell_courses", R"(
     insert into billing.seller_courses (course_id, seller_id)
-    select course_id, $2 from catalog.v_course_heads where course_id = any ($1)
+    select course_id, $2 from catalog.v_course_titles where course_id = any ($1)
     on conflict do nothing)"};
 
 constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(

@@ -19,7 +19,7 @@ constexpr db::statement count_products{"billing.count_products",
     "select count(*) as n from billing.products where seller_id = $1 and listed_by is null"};
 
 constexpr db::statement count_codes{
-    "billing.count_codes", "select count(*) as n from billing.codes where seller_id = $1"};
+    "billing.count_codes", "select count(*) as n from billing.promo_codes where seller_id = $1"};
 
 constexpr db::statement count_gifts{"billing.count_gifts", R"(
     select count(*) as n from billing.orders

@@ -20,7 +20,7 @@ constexpr db::statement select_content_views{"billing.shown_parts", R"(
       coalesce((select a.action_label from billing.v_goods_actions a
         where a.item_id = g.item_id and a.slice = g.slice limit 1), '') as action_label,
       d.image_path, coalesce(d.confirmation_path, '') as confirmation_path
-    from billing.product_contents c left join catalog.v_course_heads h using (course_id)
+    from billing.product_contents c left join catalog.v_course_titles h using (course_id)
     left join learning.v_covers v using (course_id) left join billing.v_goods g on g.item_id = c.item_id
     left join billing.v_goods_displays d on d.item_id = c.item_id and d.slice = g.slice
     cross join lateral (select count(*) as lessons, min(s.module_title) as module, min(s.lesson_title) as lesson,
@@ -66,7 +66,7 @@ constexpr db::statement select_product_gain{
     "billing.product_gain", "select * from billing.product_gains($1, array[$2::uuid])"};
 
 constexpr db::statement select_item_descriptions{"billing.select_item_descriptions", R"(
-    select t.about, coalesce((select s.note from billing.v_goods_standings s
+    select t.about, coalesce((select s.note from billing.v_goods_ownership s
       where s.item_id = c.item_id and s.user_id = $2 order by s.is_had desc, s.note limit 1), '') as note
     from billing.product_contents c join billing.v_goods_terms t using (item_id)
     where c.product_id = $1 order by t.is_once desc, c.item_id)"};

@@ -23,11 +23,11 @@ constexpr int max_waitlists_per_user = 20;
 constexpr db::statement select_user_entries{"billing.select_user_entries", R"(
     select w.*, p.title, billing.available_seats(w.product_id, null) as places_left,
       (select place_in_line from billing.v_waiting v where v.product_id = w.product_id and v.user_id = $1)
-    from billing.waiting w join billing.products p using (product_id)
+    from billing.waitlist_entries w join billing.products p using (product_id)
     where w.user_id = $1 and ($2::uuid is null or w.product_id = $2) order by w.joined_at)"};
 
 constexpr db::statement select_waitlist_status{"billing.select_waitlist_status", R"(
-    select (select count(*)::int from billing.waiting where product_id = $1 and order_id is null) as people,
+    select (select count(*)::int from billing.waitlist_entries where product_id = $1 and order_id is null) as people,
       l.most as most_pieces,
       greatest(0, least(l.most, billing.available_seats($1, $2) - billing.seats_reserved_for_waitlist($1))) as free_pieces,
       (select order_id from billing.orders where user_id = $2 and product_id = $1 and state = 'open'
@@ -39,18 +39,18 @@ constexpr db::statement lock_waitlist{"billing.lock_waitlist",
     "select pg_advisory_xact_lock(hashtextextended('billing.line/' || $1::uuid, 0))"};
 
 constexpr db::statement count_other_entries{"billing.count_other_entries", R"(
-    select (select count(*)::int from billing.waiting where product_id = $1 and user_id <> $2) as of_product,
+    select (select count(*)::int from billing.waitlist_entries where product_id = $1 and user_id <> $2) as of_product,
       (count(*) filter (where product_id <> $1))::int as of_person,
       count(*) filter (where product_id = $1 and user_id <> $2) > 0 as has_alias
-    from billing.waiting where user_id = $2 or mailbox_id = (select mailbox_id from accounts.v_mailboxes where user_id = $2))"};
+    from billing.waitlist_entries where user_id = $2 or mailbox_id = (select mailbox_id from accounts.v_mailboxes where user_id = $2))"};
 
 constexpr db::statement upsert_entry{"billing.upsert_entry", R"(
-    insert into billing.waiting (product_id, user_id, quantity, currency, came_by, network, mailbox_id)
+    insert into billing.waitlist_entries (product_id, user_id, quantity, currency, came_by, network, mailbox_id)
     values ($1, $2, $3, $4, $5, $6, (select mailbox_id from accounts.v_mailboxes where user_id = $2))
-    on conflict (product_id, user_id) do update set quantity = excluded.quantity where waiting.order_id is null)"};
+    on conflict (product_id, user_id) do update set quantity = excluded.quantity where waitlist_entries.order_id is null)"};
 
 constexpr db::statement delete_entry{"billing.delete_entry",
-    "delete from billing.waiting where product_id = $1 and user_id = $2 returning order_id"};
+    "delete from billing.waitlist_entries where product_id = $1 and user_id = $2 returning order_id"};
 
 constexpr db::statement select_waitlist{"billing.select_waitlist", R"(
     with product as materialized (select billing.available_seats($1, null) as places, is_paused from billing.product_goods($1))
@@ -59,23 +59,23 @@ constexpr db::statement select_waitlist{"billing.select_waitlist", R"(
         when p.places < w.quantity then 'too_few_places'
         when exists (select from billing.orders o where o.user_id = w.user_id and o.product_id = $1 and o.state = 'open')
         then 'is_ordering' else 'due' end as reason
-    from product p, billing.waiting w join billing.v_waiting v using (product_id, user_id)
+    from product p, billing.waitlist_entries w join billing.v_waiting v using (product_id, user_id)
       left join accounts.v_emails e using (user_id)
     where w.product_id = $1 order by v.place_in_line nulls first, w.since)"};
 
 constexpr db::statement select_awaited{"billing.awaited_products",
-    "select distinct product_id from billing.waiting join billing.products using (product_id) where seller_id = $1"};
+    "select distinct product_id from billing.waitlist_entries join billing.products using (product_id) where seller_id = $1"};
 
 constexpr db::statement delete_entries{
-    "billing.delete_entries", "delete from billing.waiting where user_id = $1"};
+    "billing.delete_entries", "delete from billing.waitlist_entries where user_id = $1"};
 
 constexpr db::statement delete_duplicate_entries{"billing.delete_duplicate_entries", R"(
-    delete from billing.waiting w using billing.waiting better
+    delete from billing.waitlist_entries w using billing.waitlist_entries better
     where w.user_id in ($1, $2) and better.user_id in ($1, $2) and better.product_id = w.product_id
       and (better.order_id is null, better.since, better.user_id) < (w.order_id is null, w.since, w.user_id))"};
 
 constexpr db::statement update_entries_owner{
-    "billing.update_entries_owner", "update billing.waiting set user_id = $2 where user_id = $1"};
+    "billing.update_entries_owner", "update billing.waitlist_entries set user_id = $2 where user_id = $1"};
 
 site::request_error waitlist_error(std::string_view slug, std::string_view why)
 {

@@ -1,4 +1,4 @@
-// billing.waiting: waitlists of sold-out products. waitlist_offers.hpp makes the offers.
+// billing.waitlist_entries: waitlists of sold-out products. waitlist_offers.hpp makes the offers.
 //
 // A person's row is locked after that person's orders. Each change is one transaction and idempotent, so after a crash
 // the same request can be sent again.

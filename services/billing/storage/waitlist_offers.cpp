@@ -18,13 +18,13 @@ using texts::say;
 constexpr int max_missed_offers = 2; // else a person who never responds would hold a seat forever
 
 constexpr db::statement select_has_entries{
-    "billing.select_has_entries", "select from billing.waiting limit 1"};
+    "billing.select_has_entries", "select from billing.waitlist_entries limit 1"};
 
 // Here and below, statements over many people skip locked rows and lock nothing else, so they can't deadlock.
 constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
-    update billing.waiting w set order_id = null, offered_until = null, since = clock_timestamp(), lapses = lapses + 1
+    update billing.waitlist_entries w set order_id = null, offered_until = null, since = clock_timestamp(), lapses = lapses + 1
     where order_id = any (array(
-      select l.order_id from billing.waiting l join billing.orders o using (order_id)
+      select l.order_id from billing.waitlist_entries l join billing.orders o using (order_id)
         join billing.products p on p.product_id = l.product_id
       where o.state = 'expired' and p.state = 'on_sale' and coalesce(p.until > now(), true)
       limit 200 for update of l skip locked))
@@ -32,12 +32,12 @@ constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
       (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
 
 constexpr db::statement delete_dropped_entry{
-    "billing.delete_dropped_entry", "delete from billing.waiting where product_id = $1 and user_id = $2"};
+    "billing.delete_dropped_entry", "delete from billing.waitlist_entries where product_id = $1 and user_id = $2"};
 
 constexpr db::statement select_first_due{"billing.select_first_due", R"(
     with due as (select * from billing.due_waitlist_entries(null)),
       hoarding as materialized (select product_id, billing.hoarding_networks(product_id) as networks from due group by 1)
-    select product_id, user_id from due join hoarding using (product_id) join billing.waiting w using (product_id, user_id)
+    select product_id, user_id from due join hoarding using (product_id) join billing.waitlist_entries w using (product_id, user_id)
     order by (w.network = any (networks)) is true, w.since limit 1)"};
 
 constexpr db::statement lock_due_entry{"billing.lock_due_entry", R"(
@@ -47,25 +47,25 @@ constexpr db::statement lock_due_entry{"billing.lock_due_entry", R"(
         order by currency <> w.currency, currency limit 1), w.currency) as priced_in,
       least(p.until, billing.offer_deadline(now(), billing.offer_duration($1, $2, w.quantity),
         billing.product_time_zone($1), p.happens_at)) as until
-    from billing.waiting w join billing.products p using (product_id)
+    from billing.waitlist_entries w join billing.products p using (product_id)
     where w.product_id = $1 and w.user_id = $2 and w.order_id is null
       and not exists (select from billing.orders o where o.user_id = $2 and o.product_id = $1 and o.state = 'open')
     for update of w)"};
 
 constexpr db::statement update_entry_offer{"billing.update_entry_offer", R"(
     with timed as (update billing.orders set expires_at = $4 where order_id = $3)
-    update billing.waiting set order_id = $3, offered_until = $4 where product_id = $1 and user_id = $2)"};
+    update billing.waitlist_entries set order_id = $3, offered_until = $4 where product_id = $1 and user_id = $2)"};
 
 constexpr db::statement delete_ended_entries{"billing.end_lines", R"(
-    delete from billing.waiting w where (product_id, user_id) in (
-      select l.product_id, l.user_id from billing.waiting l join billing.products p using (product_id)
+    delete from billing.waitlist_entries w where (product_id, user_id) in (
+      select l.product_id, l.user_id from billing.waitlist_entries l join billing.products p using (product_id)
       where l.order_id is null and (p.state <> 'on_sale' or p.until <= now()) limit 200 for update of l skip locked)
     returning w.*, (select title from billing.products where product_id = w.product_id),
       (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
 
 constexpr db::statement select_ended_offer{"billing.ended_offer", R"(
     select w.*, p.title, (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id
-    from billing.waiting w join billing.products p using (product_id)
+    from billing.waitlist_entries w join billing.products p using (product_id)
     where w.order_id is not null and (p.state <> 'on_sale' or p.until <= now()) limit 1)"};
 
 constexpr db::statement select_offer_zone{
@@ -74,7 +74,7 @@ constexpr db::statement select_offer_zone{
 constexpr db::statement select_items_due{
     "billing.seats_reserved_for_waitlist", "select billing.seats_reserved_for_waitlist($1) as pieces"};
 
-// `r` has the columns of billing.waiting, `title` and `course_id`. `what` happens once for each waitlist position.
+// `r` has the columns of billing.waitlist_entries, `title` and `course_id`. `what` happens once for each waitlist position.
 events::notification_requested waitlist_notification(
     const pqxx::row& r, const std::string& what, std::string_view heading, std::string_view text)
 {
@@ -200,7 +200,7 @@ bool close_ended_waitlists(db::transaction& tx)
 
 } // namespace
 
-const db::due_condition waitlist_has_entries{std::chrono::seconds(1), "exists (select from billing.waiting)"};
+const db::due_condition waitlist_has_entries{std::chrono::seconds(1), "exists (select from billing.waitlist_entries)"};
 
 bool process_waitlists(db::transaction& tx)
 {

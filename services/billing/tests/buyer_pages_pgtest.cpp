@@ -195,7 +195,7 @@ TEST_CASE(
 TEST_CASE("a promo code shows the discounted price before payment, and an invalid one shows why", "[buyer]")
 {
     storefront_fixture s;
-    s.sql("insert into billing.codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
+    s.sql("insert into billing.promo_codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
     const auto tries = [&](const std::string& code) {
@@ -221,7 +221,7 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
 TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one is not checked", "[buyer]")
 {
     storefront_fixture s;
-    s.sql("insert into billing.codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
+    s.sql("insert into billing.promo_codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
     const auto tries = [&](const std::string& code, const std::string& method = "") {
@@ -251,7 +251,7 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     const auto page = s.gateway.get(outsider, path + "?code=SPRING").text;
     CHECK(page_contains(page, "Buy for 1,500"));
     CHECK(page_contains(page, "Your promo code will be applied after you sign in."));
-    s.sql("update billing.code_tries set since = now() - interval '1 hour'");
+    s.sql("update billing.promo_code_attempts set since = now() - interval '1 hour'");
     CHECK(tries("SPRING").status == 200);
 }
 
@@ -508,8 +508,8 @@ TEST_CASE("a payment method is not offered outside its limits or when it is disa
     }
     s.sql(
         "update billing.prices set amount = 5000 where currency = 'RUB';" // transfers stay off
-        "insert into billing.codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
-    s.sql("insert into billing.codes (code_id, seller_id, code, amount, currency)"
+        "insert into billing.promo_codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
+    s.sql("insert into billing.promo_codes (code_id, seller_id, code, amount, currency)"
           " select gen_random_uuid(), seller_id, 'TEN', 1000, 'RUB' from billing.sellers");
     CHECK(s.form_field_value(s.get_page(path + "?code=TEN"), "way") ==
           "yookassa RUB 4000");                             // the other currencies have no discount
@@ -608,7 +608,7 @@ TEST_CASE(
     s.sql("update billing.seller_courses set for_buyers_since = now()"); // lesson 503 will get a video
     CHECK(is_promoted());
     s.sql("update billing.seller_courses set for_buyers_since = null;"
-          "insert into accounts.student_ends select id, 5, now() + interval '1 day' from accounts.users");
+          "insert into accounts.student_expiries select id, 5, now() + interval '1 day' from accounts.users");
     CHECK(box_has("This purchase covers future access."));
     CHECK(is_promoted());
     s.sql("update access.grants set state = 'revoked', revoked_by = 'x' where lesson_id = 501");

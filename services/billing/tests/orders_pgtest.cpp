@@ -50,7 +50,7 @@ TEST_CASE("a paid order grants access once, and placing it again is idempotent")
     const auto o = s.try_place_order(params).order;
     CHECK(o.total == money{90000, currency::rub});
     CHECK(s.try_place_order(params).order.number == o.number);
-    CHECK(s.query_value("select taken from billing.codes where code = 'TEN'") == "1");
+    CHECK(s.query_value("select taken from billing.promo_codes where code = 'TEN'") == "1");
     CHECK(s.query_value(lessons) == "(none)");
 
     s.pay_in_full(o);
@@ -135,7 +135,7 @@ TEST_CASE("a purchase expires the buyer's other orders for it, and nobody else's
     s.credit_test_payment(begun.order_id, 100, "a part");
     s.pay_in_full(module);
     CHECK(s.current_order_state(lesson) == order_state::expired);
-    CHECK(s.query_value("select taken from billing.codes where code = 'LAST'") == "0");
+    CHECK(s.query_value("select taken from billing.promo_codes where code = 'LAST'") == "0");
     CHECK(s.current_order_state(others) == order_state::open);
     CHECK(s.current_order_state(week) == order_state::open); // of another module
     s.pay_in_full(s.place_order_or_throw(anna, "course"));
@@ -276,7 +276,7 @@ TEST_CASE("a refund revokes access immediately, whenever the money arrives")
     s.transact([&](db::transaction& tx) { return issue_refund(tx, staff_actor(), rest).size(); });
     CHECK(s.query_value(lessons) == "(none)");
     CHECK(s.current_order_state(o) == order_state::refunded);
-    CHECK(s.query_value("select taken from billing.codes where code = 'TEN'") == "0");
+    CHECK(s.query_value("select taken from billing.promo_codes where code = 'TEN'") == "0");
     CHECK(s.transact(check_ledger_balances) == 0);
 }
 
@@ -325,7 +325,7 @@ TEST_CASE("deleting an account anonymizes its orders, and merging accounts moves
         s.transact([&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, other); });
     };
     s.transact([&](db::transaction& tx) { record_promo_attempt(tx, other); });
-    const std::string tries = "select count(*) from billing.code_tries";
+    const std::string tries = "select count(*) from billing.promo_code_attempts";
     leave(); // another email, or so
     CHECK(s.reload_order(o).user_id == other);
     CHECK(s.query_value(tries) == "1");
@@ -378,7 +378,7 @@ TEST_CASE("the ledger check reports a payment without entries, and clears the re
         shop_fixture::uuid_text(o.order_id) + "', '" + shop_fixture::uuid_text(s.account) +
         "', 'RUB', 500, 'succeeded', gen_random_uuid())");
     CHECK(s.transact(check_ledger_balances) == 1);
-    CHECK(s.query_value("select what from billing.ledger_faults") ==
+    CHECK(s.query_value("select what from billing.ledger_errors") ==
           "order " + std::to_string(o.number) + ", payments: 0.00 RUB in the ledger, 5.00 RUB recorded");
     s.sql("delete from billing.payments");
     CHECK(s.transact(check_ledger_balances) == 0);
@@ -419,7 +419,7 @@ std::map<std::optional<order_error>, int> place_orders_concurrently(
 }
 
 const std::string uses_taken_and_held =
-    "select sum(taken) || ' ' || (select count(*) from billing.orders where holds_use) from billing.codes";
+    "select sum(taken) || ' ' || (select count(*) from billing.orders where holds_use) from billing.promo_codes";
 
 } // namespace
 

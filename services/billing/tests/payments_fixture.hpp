@@ -68,7 +68,7 @@ public:
     ~payments_fixture()
     {
         testkit::run(loop, [this] { return pool.transact(check_ledger_balances); });
-        CHECK(query_value("select string_agg(what, '; ') from billing.ledger_faults") ==
+        CHECK(query_value("select string_agg(what, '; ') from billing.ledger_errors") ==
               "(none)"); // whatever has happened
         testkit::run(loop, [this]() -> async::task<void> {
             co_await server.stop();

@@ -73,15 +73,15 @@ public:
     void check_invariants()
     {
         s_.transact(check_ledger_balances);
-        CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_faults") == "(none)");
+        CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_errors") == "(none)");
         // By what the test itself has paid in and got back.
         CHECK(query_number("select sum(amount) from billing.ledger where account = 'provider'") ==
               arrived_ - returned_ - lost_);
         CHECK(query_number("select sum(amount) from billing.ledger") == 0);
         CHECK(has_no_rows(
-            "select from billing.codes c where taken > most_uses or taken <>"
+            "select from billing.promo_codes c where taken > most_uses or taken <>"
             " (select count(*) from billing.orders o where o.code_id = c.code_id and holds_use)"));
-        CHECK(has_no_rows("select from billing.orders o join billing.codes c using (code_id) where holds_use"
+        CHECK(has_no_rows("select from billing.orders o join billing.promo_codes c using (code_id) where holds_use"
                           " group by c.code_id, user_id having count(*) > max(most_per_person)"));
         CHECK(has_no_rows("select from billing.orders where holds_use and state not in ('open', 'paid')"));
         // Entitlements match paid orders exactly.
@@ -159,7 +159,7 @@ private:
     void check_seat_counts()
     {
         s_.transact(check_ledger_balances);
-        CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_faults") == "(none)");
+        CHECK(s_.query_value("select string_agg(what, '; ') from billing.ledger_errors") == "(none)");
         CHECK(has_no_rows(R"(
             with live as (select * from billing.orders where state in ('open', 'paid') and not has_left_place)
             select from billing.v_stocks s where taken is distinct from coalesce(

@@ -114,7 +114,7 @@ TEST_CASE("an order that is fully refunded at the provider is closed, in however
         CHECK(t.refunded_amount(s) == std::to_string(t.price().parts));
     CHECK(t.ledger_balance("sales", std::string(to_string(t.price().currency))) == "0");
     CHECK(t.query_value("select count(*) from billing.entitlements") == "0");
-    CHECK(t.query_value("select count(*) from billing.differences") == "0");
+    CHECK(t.query_value("select count(*) from billing.discrepancies") == "0");
 }
 
 TEST_CASE(

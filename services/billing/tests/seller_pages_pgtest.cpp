@@ -152,12 +152,12 @@ TEST_CASE(
           "'; update billing.entitlements set user_id = '" + stays + "'");
     CHECK(page_has(o.get_page(o.author, ""), "Duplicate purchase: orders"));
     o.sql(
-        "insert into accounts.watched (course_id, lesson_id, user_id, plays_of_stayed, plays_of_joined) values"
+        "insert into accounts.lesson_views (course_id, lesson_id, user_id, plays_of_stayed, plays_of_joined) values"
         " (5, 501, '" +
         stays + "', 9, 1), (5, 502, '" + stays + "', 0, 1), (6, 601, '" + stays + "', 9, 9)");
     CHECK(o.get_page(o.author, "").find("Duplicate purchase") == std::string::npos); // both were opened
     o.sql(
-        "delete from accounts.watched where lesson_id = 502"); // only the payment confirmation page has played it
+        "delete from accounts.lesson_views where lesson_id = 502"); // only the payment confirmation page has played it
     CHECK(page_has(o.get_page(o.author, ""), "Duplicate purchase: orders"));
     CHECK(page_has(o.get_page(o.author, second), "the same product from two accounts"));
     CHECK(o.get_page(o.author, first).find("from two accounts") == std::string::npos);
@@ -314,7 +314,7 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
     CHECK(saves_code("SPRING", "10", "percent", "2020-01-31") == 422); // over before it begins
     CHECK(page_has(o.last.text, "<strong>ВЕСНА20</strong>"));
     CHECK_FALSE(page_has(o.last.text, "until 2020-01-31")); // the day in the form is not the listed code's
-    CHECK(o.query_value("select string_agg(code, ' ') from billing.codes") == "ВЕСНА20");
+    CHECK(o.query_value("select string_agg(code, ' ') from billing.promo_codes") == "ВЕСНА20");
 }
 
 TEST_CASE(
@@ -415,9 +415,9 @@ TEST_CASE("a seller is warned about a price or code outside a payment method's l
                   std::string::npos) == (price == std::string("50")));
     }
     o.sql(
-        "insert into billing.codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
+        "insert into billing.promo_codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
     CHECK(page_has(o.get_page(o.author, "/codes"), "“All of it” cannot be purchased for 0.50"));
-    o.sql("update billing.codes set percent = 100");
+    o.sql("update billing.promo_codes set percent = 100");
     CHECK(o.get_page(o.author, "/codes").find("cannot be purchased") == std::string::npos);
 }
 
@@ -475,12 +475,12 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     wants("daily");
     pays();
     CHECK(notified() == "1");
-    o.sql("update billing.sale_notices set told_until = now() - interval '1 day'");
+    o.sql("update billing.sale_notification_settings set told_until = now() - interval '1 day'");
     o.transact(send_daily_sales_digests);
     o.transact(send_daily_sales_digests); // the evening is over
     CHECK(notified() == "2");
     o.sql("delete from accounts.user_roles"); // they are no author any more
-    o.sql("update billing.sale_notices set told_until = now() - interval '1 day'");
+    o.sql("update billing.sale_notification_settings set told_until = now() - interval '1 day'");
     o.transact(send_daily_sales_digests);
     CHECK(notified() == "2");
 }

@@ -81,7 +81,7 @@ public:
     void add_promo_code(const std::string& code, const std::string& percent_amount_currency,
         const std::string& max_uses, int max_per_person)
     {
-        sql("insert into billing.codes (code_id, seller_id, code, percent, amount, currency, most_uses, most_per_person)"
+        sql("insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, most_uses, most_per_person)"
             " values (gen_random_uuid(), '" +
             uuid_text(seller) + "', '" + code + "', " + percent_amount_currency + ", " + max_uses + ", " +
             std::to_string(max_per_person) + ")");

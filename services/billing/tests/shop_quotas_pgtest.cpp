@@ -19,7 +19,7 @@ TEST_CASE("a seller at the product and promo code quotas can still edit existing
     s.sql(R"(
     insert into billing.products (product_id, seller_id, title, term)
       select gen_random_uuid(), seller_id, 'p', 'forever' from billing.sellers, generate_series(6, 1000);
-    insert into billing.codes (code_id, seller_id, code, percent)
+    insert into billing.promo_codes (code_id, seller_id, code, percent)
       select gen_random_uuid(), seller_id, 'CODE' || n, 1 from billing.sellers, generate_series(4, 20000) n)");
     auto p =
         s.transact([&](db::transaction& tx) { return find_product(tx, s.products.at("course")).value(); });

@@ -234,8 +234,8 @@ private:
 
     void set_cause(desired_grant& w, std::int64_t lesson_id, const origin& o) const
     {
-        const auto attached = course_.media_since.find({lesson_id, w.subscription});
-        const auto video_since = attached == course_.media_since.end() ? now_ : attached->second;
+        const auto attached = course_.media_first_seen.find({lesson_id, w.subscription});
+        const auto video_since = attached == course_.media_first_seen.end() ? now_ : attached->second;
         if (w.moves)
             w.priority = call_priority::backfill;
         const bool old = w.moves || o.backfill || o.since < who_->since || o.since < video_since;

@@ -1,5 +1,5 @@
 // Every event here means that some students must be reconciled again. Handlers take no state from the
-// message: they mark students in access.dirty and ack. The workers read the current state from the views.
+// message: they mark students in access.reconcile_queue and ack. The workers read the current state from the views.
 //
 // Crash before the commit: the message is redelivered. Crash after the commit: the students are marked, and a
 // redelivery marks them again. Marking is idempotent, so no inbox row is needed.

@@ -74,7 +74,7 @@ constexpr db::statement select_local_buyers{"access.select_our_buyers", R"(
       -- An expiry that has not been sent to Boomstream is also skipped: it has its own call.
       case when course_id <> $3 or extend then '-infinity' when own.access_until is null then $4::timestamptz
         else least($4, ends_at) end as ends_at -- with an own end, the end that reconcile() has given the buyer
-    from buyers left join accounts.v_student_ends own using (user_id, course_id) where subscription_code = $1 and hash_box is not null)"};
+    from buyers left join accounts.v_student_expiries own using (user_id, course_id) where subscription_code = $1 and hash_box is not null)"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
@@ -85,7 +85,7 @@ constexpr db::statement mark_missing_gone{"access.mark_missing_gone",
 constexpr db::statement extend_buyers{"access.extend_buyers",
     R"(
     update buyers b set extend = true, due_at = now(), lane = 'backfill', settled_at = now(),
-      ends_at = least($2, (select b.ends_at from accounts.v_student_ends own
+      ends_at = least($2, (select b.ends_at from accounts.v_student_expiries own
         where own.user_id = b.user_id and own.course_id = b.course_id))
     where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null)"};
 
@@ -109,27 +109,27 @@ constexpr db::statement insert_daily_repair{"access.insert_daily_repair", R"(
 
 // Only for subscriptions that the course still uses.
 constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
-    insert into findings (course_id, kind, subscription_code, detail) select $1, 'subscription_gone', $2, $3
+    insert into audit_findings (course_id, kind, subscription_code, detail) select $1, 'subscription_gone', $2, $3
     where exists (select from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
         where m.course_id = $1 and coalesce(m.subscription_code, c.default_subscription) = $2)
     on conflict (course_id, kind, subscription_code) do update set detail = excluded.detail)"};
 
 constexpr db::statement delete_unused{"access.delete_unused", R"(
-    delete from findings f where f.course_id = $1 and f.kind = 'subscription_gone' and not exists
+    delete from audit_findings f where f.course_id = $1 and f.kind = 'subscription_gone' and not exists
       (select from catalog.v_lesson_media m join catalog.v_courses c using (course_id) where m.course_id = $1
         and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code))"};
 
 constexpr db::statement delete_gone_finding{"access.delete_gone_finding",
-    "delete from findings where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2"};
+    "delete from audit_findings where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2"};
 
 // Records the repairs that exceeded the budget. The next audit continues them; a person may request that
 // audit at once.
 constexpr db::statement record_missing{"access.record_missing", R"(
-    insert into findings (course_id, kind, buyers) values ($1, 'buyers_missing', $2)
+    insert into audit_findings (course_id, kind, buyers) values ($1, 'buyers_missing', $2)
     on conflict (course_id, kind, subscription_code) do update set buyers = excluded.buyers)"};
 
 constexpr db::statement delete_missing{
-    "access.delete_missing", "delete from findings where course_id = $1 and kind = 'buyers_missing'"};
+    "access.delete_missing", "delete from audit_findings where course_id = $1 and kind = 'buyers_missing'"};
 
 std::vector<base::uuid> buyer_ids_of_kind(const std::vector<finding>& findings, finding_kind kind)
 {

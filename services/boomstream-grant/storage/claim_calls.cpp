@@ -36,7 +36,7 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
             and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
             and coalesce(o.hash_hmac = b.hash_hmac, true)))
         and (b.scope = '*' or b.state <> 'wanted' or b.subscription_code = any (array(
-          select subscription_code from address_trials a where a.course_id = c.course_id and a.admits_buyers)))
+          select subscription_code from duplicate_email_probes a where a.course_id = c.course_id and a.admits_buyers)))
         -- Moves from a group wait for the course's first move, and for a person once one has failed.
         and (b.lane = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
           and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
@@ -45,7 +45,7 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
     db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
-    select exists (select from dirty where lane = $1) or exists (select from catalog.v_courses c
+    select exists (select from reconcile_queue where lane = $1) or exists (select from catalog.v_courses c
       left join provider_health h using (course_id) where coalesce(h.ok, true)
         and not exists (select from accounts.v_boomstream_pause)
         and c.boomstream_api_key_box is not null
@@ -79,7 +79,7 @@ constexpr db::statement mark_in_flight{"access.mark_in_flight", R"(
       due_at = null, follows = false, flight = b.flight + 1, asked_at = clock_timestamp(),
       asked_until = now() + $3::bigint * interval '1 millisecond', read_from = null,
       failing_since = case when b.failures + b.misses > 0 then coalesce(b.failing_since, b.asked_at) end,
-      alias = b.alias or (b.scope <> '*' and b.flight = 0 and b.state = 'wanted' and not exists (select from address_trials a
+      alias = b.alias or (b.scope <> '*' and b.flight = 0 and b.state = 'wanted' and not exists (select from duplicate_email_probes a
         where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.shares_address))
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
     where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is null

@@ -17,17 +17,17 @@ namespace {
 
 constexpr std::chrono::seconds cache_ttl{60};
 
-constexpr db::statement select_media_since{"access.select_media_since",
-    "select lesson_id, subscription_code, since from media_since where course_id = $1"};
+constexpr db::statement select_media_first_seen{"access.select_media_first_seen",
+    "select lesson_id, subscription_code, since from media_first_seen where course_id = $1"};
 
-constexpr db::statement insert_media_since{"access.insert_media_since", R"(
-    insert into media_since (course_id, lesson_id, subscription_code)
+constexpr db::statement insert_media_first_seen{"access.insert_media_first_seen", R"(
+    insert into media_first_seen (course_id, lesson_id, subscription_code)
     select $1, lesson_id, code from unnest($2::bigint[], $3::text[]) as t (lesson_id, code)
     order by lesson_id, code on conflict do nothing)"};
 
 constexpr db::statement select_types{"access.select_subscription_types", R"(
     select subscription_code, coalesce(s.kind, '') as kind, coalesce(a.shares_address, false) as shares_address
-    from catalog.v_subscriptions s left join address_trials a using (course_id, subscription_code) where course_id = $1)"};
+    from catalog.v_subscriptions s left join duplicate_email_probes a using (course_id, subscription_code) where course_id = $1)"};
 
 void read_subscriptions(db::transaction& tx, course_settings& course)
 {
@@ -58,8 +58,8 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
         courses::load_course_lessons(tx, c.course_id), courses::load_access_rules(tx, c.course_id), media);
     for (const auto& part : media)
         out->media[part.lesson_id].push_back(part);
-    for (const auto& row : tx.exec(select_media_since, c.course_id))
-        out->media_since.emplace(
+    for (const auto& row : tx.exec(select_media_first_seen, c.course_id))
+        out->media_first_seen.emplace(
             std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
             get<base::time_point>(row, "since"));
 
@@ -67,7 +67,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     for (const auto& [lesson_id, parts] : out->media)
         for (const auto& part : parts)
             if (const auto& code = part.subscription_code ? part.subscription_code : c.default_subscription)
-                if (!out->media_since.contains({lesson_id, *code}))
+                if (!out->media_first_seen.contains({lesson_id, *code}))
                     fresh.emplace(lesson_id, *code);
     if (!fresh.empty()) {
         std::vector<std::int64_t> lessons;
@@ -76,9 +76,9 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
             lessons.push_back(lesson_id);
             codes.push_back(code);
         }
-        tx.exec(insert_media_since, c.course_id, lessons, codes);
-        for (const auto& row : tx.exec(select_media_since, c.course_id))
-            out->media_since.emplace(
+        tx.exec(insert_media_first_seen, c.course_id, lessons, codes);
+        for (const auto& row : tx.exec(select_media_first_seen, c.course_id))
+            out->media_first_seen.emplace(
                 std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
                 get<base::time_point>(row, "since"));
     }

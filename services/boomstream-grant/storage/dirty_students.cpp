@@ -12,7 +12,7 @@ namespace {
 // Does not wait for the disk; flush_dirty_marks() does. OFFSET keeps the look-up from becoming a scan of all
 // accounts, and the SELECTs around the lists let PostgreSQL keep its plan.
 constexpr db::statement insert_dirty_by_stepik_id{"access.name_by_stepik_id", R"(
-    insert into dirty as d (user_id, lane)
+    insert into reconcile_queue as d (user_id, lane)
     select u.user_id, max(t.lane) from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, lane),
       lateral (select user_id from accounts.v_users where stepik_user_id = t.stepik_user_id offset 0) u
     where (select set_config('synchronous_commit', 'off', true)) = 'off' group by u.user_id order by 1
@@ -28,12 +28,12 @@ constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
       and split_part($1, '/', 2)::numeric = extract(epoch from pg_postmaster_start_time()))"};
 
 constexpr db::statement insert_dirty_users{"access.name_users", R"(
-    insert into dirty as d (user_id, lane) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
+    insert into reconcile_queue as d (user_id, lane) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
 
 // One statement for accounts and enrolments, so that all rows are locked in id order.
 constexpr db::statement insert_dirty_students{"access.name_students", R"(
-    insert into dirty as d (user_id, lane) select user_id, max(lane) from (
+    insert into reconcile_queue as d (user_id, lane) select user_id, max(lane) from (
       select user_id, lane from unnest($1::uuid[], $2::text[]) as t (user_id, lane)
       union all select u.user_id, case when e.in_first_sweep then 'backfill' else 'fresh' end
       from unnest($3::bigint[], $4::bigint[]) as t (course_id, stepik_user_id)
@@ -43,7 +43,7 @@ constexpr db::statement insert_dirty_students{"access.name_students", R"(
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
 
 constexpr db::statement insert_dirty_course{"access.name_course", R"(
-    insert into dirty as d (user_id, lane)
+    insert into reconcile_queue as d (user_id, lane)
     select user_id, 'backfill' from (
       select u.user_id from accounts.v_users u join learning.v_enrolments e using (stepik_user_id)
       where e.course_id = $1
@@ -61,7 +61,7 @@ constexpr db::statement bump_version{"access.raise_course_version",
     "(course_id) do update set version = v.version + 1"};
 
 constexpr db::statement insert_dirty_unfinished{"access.name_unfinished", R"(
-    insert into dirty as d (user_id, lane)
+    insert into reconcile_queue as d (user_id, lane)
     select user_id, max(lane) from (
       -- A request that waits for a missing prerequisite may wait for weeks.
       select user_id, case when at > now() - interval '1 minute' then 'fresh' else 'backfill' end as lane
@@ -71,11 +71,11 @@ constexpr db::statement insert_dirty_unfinished{"access.name_unfinished", R"(
     db::plan_each_call};
 
 constexpr db::statement insert_dirty_due{"access.name_due", R"(
-    insert into dirty as d (user_id, lane) select user_id, 'fresh' from students where look_again_at <= now() order by 1
+    insert into reconcile_queue as d (user_id, lane) select user_id, 'fresh' from students where look_again_at <= now() order by 1
     on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
 
 constexpr db::statement insert_dirty_stale{"access.name_stale", R"(
-    insert into dirty as d (user_id, lane)
+    insert into reconcile_queue as d (user_id, lane)
     select user_id, 'backfill' from (select u.user_id from accounts.v_users u left join students s
         using (user_id)
       where s.user_id is null or s.reconciled_at < now() - $1::bigint * interval '1 second'
@@ -86,7 +86,7 @@ constexpr db::statement insert_dirty_stale{"access.name_stale", R"(
 constexpr db::statement count_by_priority{"access.count_dirty", R"(
     select count(*) filter (where lane = 'fresh') as fresh,
       count(*) filter (where lane = 'backfill') as backfill
-    from (select lane from dirty limit 100000) d)"};
+    from (select lane from reconcile_queue limit 100000) d)"};
 
 int wake_workers_if_marked(db::transaction& tx, const pqxx::result& r, bool fresh, bool backfill)
 {

@@ -13,8 +13,8 @@
 namespace coursegate::boomstream_grant {
 
 // pool::on_commit topics.
-inline constexpr const char* fresh_topic = "access.dirty.fresh";
-inline constexpr const char* backfill_topic = "access.dirty.backfill";
+inline constexpr const char* fresh_topic = "access.reconcile_queue.fresh";
+inline constexpr const char* backfill_topic = "access.reconcile_queue.backfill";
 inline constexpr const char* audits_topic = "access.audits";
 
 struct dirty_pass

@@ -9,42 +9,42 @@ BOOST_DESCRIBE_STRUCT(email_probe, (), (course_id, subscription_code, videos, ha
 
 namespace {
 
-constexpr db::statement insert_email_probes{"access.add_address_trials", R"(
-    insert into address_trials (course_id, subscription_code, videos)
+constexpr db::statement insert_email_probes{"access.add_duplicate_email_probes", R"(
+    insert into duplicate_email_probes (course_id, subscription_code, videos)
     select course_id, s.subscription_code, array_agg(m.boom_media order by m.boom_media)
     from catalog.v_subscriptions s join catalog.v_courses c using (course_id) join catalog.v_lesson_media m using (course_id)
     where s.kind = 'single' and s.subscription_code = coalesce(m.subscription_code, c.default_subscription) group by 1, 2
-    except select course_id, subscription_code, videos from address_trials order by 1, 2
+    except select course_id, subscription_code, videos from duplicate_email_probes order by 1, 2
     on conflict (course_id, subscription_code) do update set videos = excluded.videos)"};
 
 // An author may have a subscription for each of fifty videos. One probe serves all of those.
 constexpr db::statement share_results{"access.share_trial_results", R"(
-    update address_trials a set shares_address = o.shares_address, due_at = null
-    from (select course_id, bool_and(coalesce(shares_address, false)) as shares_address from address_trials
+    update duplicate_email_probes a set shares_address = o.shares_address, due_at = null
+    from (select course_id, bool_and(coalesce(shares_address, false)) as shares_address from duplicate_email_probes
       where admits_buyers group by 1) o
     where a.course_id = o.course_id and a.claims = 0 and a.due_at is not null and cardinality(a.videos) = 1)"};
 
 constexpr db::statement claim_next_probe{"access.claim_address_trial", R"(
-    with next as (select course_id, subscription_code from address_trials a
+    with next as (select course_id, subscription_code from duplicate_email_probes a
       where due_at <= now() and course_id = any($1::bigint[]) and (claims > 0 or cardinality(videos) > 1
-        or not exists (select from address_trials o where o.course_id = a.course_id and o.claims > 0))
+        or not exists (select from duplicate_email_probes o where o.course_id = a.course_id and o.claims > 0))
       order by due_at, subscription_code limit 1 for update skip locked)
-    update address_trials a set claims = a.claims + 1, due_at = now() + $2::bigint * interval '1 millisecond'
+    update duplicate_email_probes a set claims = a.claims + 1, due_at = now() + $2::bigint * interval '1 millisecond'
     from next where (a.course_id, a.subscription_code) = (next.course_id, next.subscription_code)
     returning a.*, a.shares_address is not null as has_result)"};
 
 constexpr db::statement select_probe_due_soon{"access.near_address_trial",
-    "select 1 from address_trials where due_at < now() + interval '15 seconds' limit 1"};
+    "select 1 from duplicate_email_probes where due_at < now() + interval '15 seconds' limit 1"};
 
 constexpr db::statement extend_probe_claim{"access.renew_address_trial", R"(
-    update address_trials set due_at = now() + $4::bigint * interval '1 millisecond'
+    update duplicate_email_probes set due_at = now() + $4::bigint * interval '1 millisecond'
     where course_id = $1 and subscription_code = $2 and claims = $3 and not exists (select from accounts.v_boomstream_pause))"};
 
 constexpr db::statement store_result{"access.store_result",
-    "update address_trials set shares_address = $4 where course_id = $1 and subscription_code = $2 and claims = $3"};
+    "update duplicate_email_probes set shares_address = $4 where course_id = $1 and subscription_code = $2 and claims = $3"};
 
 constexpr db::statement end_attempt{"access.release_address_trial", R"(
-    update address_trials set failures = $4, due_at = now() + $5::bigint * interval '1 millisecond'
+    update duplicate_email_probes set failures = $4, due_at = now() + $5::bigint * interval '1 millisecond'
     where course_id = $1 and subscription_code = $2 and claims = $3)"};
 
 } // namespace

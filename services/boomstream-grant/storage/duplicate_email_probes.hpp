@@ -1,4 +1,4 @@
-// access.address_trials. In a single subscription a student has many buyers, and it is not known whether Boomstream
+// access.duplicate_email_probes. In a single subscription a student has many buyers, and it is not known whether Boomstream
 // lets one address hold their codes. So two test buyers try it before the first student is added
 // (handlers/duplicate_email_probe.hpp). Unless the probe succeeds, each buyer gets a generated address.
 //
@@ -16,7 +16,7 @@
 
 namespace coursegate::boomstream_grant {
 
-inline constexpr const char* email_probes_topic = "access.address_trials"; // for pool::on_commit
+inline constexpr const char* email_probes_topic = "access.duplicate_email_probes"; // for pool::on_commit
 
 struct email_probe
 {

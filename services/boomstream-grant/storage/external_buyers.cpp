@@ -16,11 +16,11 @@ using db::get_optional;
 
 namespace {
 
-constexpr db::statement select_known{"access.select_foreign_buyers",
-    "select foreign_id, hash_hmac from foreign_buyers where subscription_code = $1"};
+constexpr db::statement select_known{"access.select_external_buyers",
+    "select foreign_id, hash_hmac from external_buyers where subscription_code = $1"};
 
-constexpr db::statement insert_found{"access.insert_foreign_buyers", R"(
-    insert into foreign_buyers as f (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email,
+constexpr db::statement insert_found{"access.insert_external_buyers", R"(
+    insert into external_buyers as f (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email,
         ends_at, activations_left)
     select t.id, $1, $2, t.hmac, t.box, t.email, t.ends_at, nullif(t.n, -1)
     from unnest($3::uuid[], $4::bytea[], $5::bytea[], $6::text[], $7::timestamptz[], $8::bigint[])
@@ -31,10 +31,10 @@ constexpr db::statement insert_found{"access.insert_foreign_buyers", R"(
       is distinct from (excluded.email, excluded.ends_at, excluded.activations_left))"};
 
 constexpr db::statement delete_external{
-    "access.delete_external", "delete from foreign_buyers where foreign_id = any($1::uuid[])"};
+    "access.delete_external", "delete from external_buyers where foreign_id = any($1::uuid[])"};
 
-constexpr db::statement mark_ignored{"access.leave_foreign_buyers",
-    "update foreign_buyers set left_alone = true where course_id = $1 and not left_alone"};
+constexpr db::statement mark_ignored{"access.leave_external_buyers",
+    "update external_buyers set left_alone = true where course_id = $1 and not left_alone"};
 
 // Creates the student's row if it is missing, as a worker would.
 constexpr db::statement insert_student{"access.insert_student_of_takeover", R"(
@@ -55,7 +55,7 @@ constexpr db::statement select_one{"access.select_foreign_buyer", R"(
         join catalog.v_subscriptions s using (course_id) where course_id = $2 and s.kind = 'single'
           and s.subscription_code = f.subscription_code
           and s.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as single_videos
-    from foreign_buyers f where f.foreign_id = $1 and f.course_id = $2 for update)"};
+    from external_buyers f where f.foreign_id = $1 and f.course_id = $2 for update)"};
 
 // The external buyer may be the student's own buyer, which we lost track of for a while.
 constexpr db::statement is_students_own{"access.is_own_buyer", R"(
@@ -79,7 +79,7 @@ constexpr db::statement insert_imported{"access.insert_imported", R"(
 
 base::encryption_context encryption_context(const std::string& foreign_id)
 {
-    return {"access.foreign_buyers", "hash_box", foreign_id};
+    return {"access.external_buyers", "hash_box", foreign_id};
 }
 
 } // namespace

@@ -20,7 +20,7 @@ constexpr db::statement sync_with_catalog{"access.follow_free_lessons", R"(
     with wanted as (
       select course_id, m.boom_media, w.subscription_code, w.asked_at, lesson_id, m.part, row_number() over
         (partition by course_id order by s.module_position, s.lesson_position, lesson_id, m.part)::int as position
-      from catalog.v_free_lesson_wishes w join catalog.v_lesson_media m using (course_id, lesson_id)
+      from catalog.v_free_lesson_requests w join catalog.v_lesson_media m using (course_id, lesson_id)
       join learning.v_structure s using (course_id, lesson_id) join catalog.v_courses c using (course_id)
       where w.subscription_code is not null and c.state = 'connected' and coalesce(c.access_until > now(), true)
         and not s.vanished),

@@ -20,7 +20,7 @@ constexpr db::statement undo_request{"access.undo_request", R"(
 constexpr db::statement insert_lost{"access.insert_lost_requests", R"(
     insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, for_student)
     select request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, for_student
-    from accounts.v_requests_by_hand h
+    from accounts.v_manual_requests h
     where requested_at between now() - interval '1 day' and now() - interval '1 minute'
       and not exists (select from requests r where r.request_id = h.request_id)
     on conflict do nothing returning user_id)"};

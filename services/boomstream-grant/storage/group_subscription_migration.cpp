@@ -12,20 +12,20 @@ constexpr db::statement end_former{"access.end_former_buyers", R"(
       select b.buyer_id from buyers b left join accounts.v_users u using (user_id) left join catalog.v_courses c using (course_id)
       where b.may_move and b.state = 'closing' and b.due_at > now() + interval '1 hour'
         and (not coalesce(u.has_code, false) or u.code_version <> b.code_version or c.access_until < b.ends_at
-          or exists (select from accounts.v_student_ends e where e.user_id = b.user_id and e.course_id = b.course_id
+          or exists (select from accounts.v_student_expiries e where e.user_id = b.user_id and e.course_id = b.course_id
             and e.access_until < b.ends_at)
           or exists (select from grants g where g.user_id = b.user_id and g.course_id = b.course_id
             and (g.closing or g.state = 'revoked'))
-          or exists (select from accounts.v_watched w where w.user_id = b.user_id and w.course_id = b.course_id
+          or exists (select from accounts.v_lesson_views w where w.user_id = b.user_id and w.course_id = b.course_id
             and w.last_at > b.settled_at + interval '10 seconds'))
       for update of b skip locked))"};
 
 // A batch is a single student until a migration has been verified.
 constexpr db::statement allow_migration{"access.allow_migration", R"(
     with ready as (
-      select course_id, exists (select from group_moves m where m.course_id = c.course_id) as is_verified
+      select course_id, exists (select from group_migrations m where m.course_id = c.course_id) as is_verified
       from catalog.v_courses c where not exists (select from accounts.v_boomstream_pause)
-        and not exists (select from group_moves m where m.course_id = c.course_id and m.is_stopped)
+        and not exists (select from group_migrations m where m.course_id = c.course_id and m.is_stopped)
         and not exists (select from grants g where g.course_id = c.course_id and g.moves
           and g.state in ('wanted', 'asked', 'failed'))),
     waiting as (
@@ -39,18 +39,18 @@ constexpr db::statement allow_migration{"access.allow_migration", R"(
     returning b.user_id)"};
 
 // The planner then withdraws the grants that these students were about to get.
-constexpr db::statement cancel_migrations{"access.call_off_group_moves", R"(
+constexpr db::statement cancel_migrations{"access.call_off_group_migrations", R"(
     update buyers set may_move = false where buyer_id in (select buyer_id from buyers
-      where course_id in (select course_id from group_moves where is_stopped)
+      where course_id in (select course_id from group_migrations where is_stopped)
         and must_move and state = 'live' and may_move for update skip locked)
     returning user_id)"};
 
 constexpr db::statement record_verified{"access.record_verified", R"(
-    insert into group_moves (course_id, subscription_code, is_stopped)
+    insert into group_migrations (course_id, subscription_code, is_stopped)
     select course_id, subscription_code, false from buyers where buyer_id = any($1::uuid[]) on conflict do nothing)"};
 
 // The calls are due again, but select_due_calls holds them back. A list with pages may hide a buyer that exists.
-constexpr db::statement fail_group_moves{"access.stop_group_moves", R"(
+constexpr db::statement fail_group_migrations{"access.stop_group_migrations", R"(
     with ended as (update buyers b set state = 'wanted', asked_until = null, due_at = now(), reason = null,
           is_uncertain = true, settled_at = now()
         from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
@@ -59,11 +59,11 @@ constexpr db::statement fail_group_moves{"access.stop_group_moves", R"(
       waiting as (update grants g set state = 'wanted', asked_until = null, changed_at = now() from ended e
         where g.user_id = e.user_id and g.subscription_code = e.subscription_code and e.scope = any (g.scopes)
           and g.state = 'asked')
-    insert into group_moves (course_id, subscription_code, is_stopped) select distinct course_id, subscription_code, true from ended
+    insert into group_migrations (course_id, subscription_code, is_stopped) select distinct course_id, subscription_code, true from ended
     on conflict (course_id, subscription_code) do update set is_stopped = true)"};
 
 constexpr db::statement delete_stop{
-    "access.retry_group_moves", "delete from group_moves where course_id = $1 and is_stopped"};
+    "access.retry_group_migrations", "delete from group_migrations where course_id = $1 and is_stopped"};
 
 } // namespace
 
@@ -93,7 +93,7 @@ void stop_group_migrations(db::transaction& tx, const call_attempts& f)
 {
     if (f.empty())
         return;
-    tx.exec(fail_group_moves, f.ids, f.numbers);
+    tx.exec(fail_group_migrations, f.ids, f.numbers);
     log::warning("Boomstream rejected a new access code during migration from a group subscription",
         {{"buyer_id", f.ids.front()}});
 }

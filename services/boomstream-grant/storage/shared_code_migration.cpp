@@ -34,17 +34,17 @@ constexpr db::statement end_spare{"access.end_spare_buyers", R"(
     where o.state = 'closing' and o.move_at is not null and o.due_at > now() and o.asked_until is null
       and n.moved_from = o.buyer_id and n.state = 'live' and (n.activations_left < n.activations_most
         or n.ends_at < o.ends_at -- the old code must not outlast the end of access
-        or exists (select from grants g join accounts.v_watched w using (user_id, course_id, lesson_id)
+        or exists (select from grants g join accounts.v_lesson_views w using (user_id, course_id, lesson_id)
           where g.user_id = o.user_id and g.subscription_code = o.subscription_code and g.state = 'confirmed'
             -- The page may have used the old code at the moment of the switch.
             and w.last_at > o.settled_at + interval '10 seconds')))"};
 
 // One instance at a time.
 constexpr db::statement lock_moves{
-    "access.lock_code_moves", "select state from code_moves for update skip locked"};
+    "access.lock_code_migrations", "select state from code_migrations for update skip locked"};
 
-constexpr db::statement restart_migration{"access.begin_code_moves_again",
-    "update code_moves set state = 'trying', course_id = null, detail = '', since = now() where state = 'stopped'"};
+constexpr db::statement restart_migration{"access.begin_code_migrations_again",
+    "update code_migrations set state = 'trying', course_id = null, detail = '', since = now() where state = 'stopped'"};
 
 constexpr db::statement count_moving{"access.count_moving_codes",
     "select count(*)::int as n from buyers where moved_from is not null and state in ('wanted', 'asked')"};
@@ -70,10 +70,10 @@ constexpr db::statement insert_moves{"access.insert_moved_buyers", R"(
     join buyers o on o.buyer_id = t.old_id where o.state = 'live')"};
 
 constexpr db::statement mark_running{
-    "access.mark_running", "update code_moves set state = 'going', since = now() where state = 'trying'"};
+    "access.mark_running", "update code_migrations set state = 'going', since = now() where state = 'trying'"};
 
 constexpr db::statement record_stopped{"access.record_stopped", R"(
-    update code_moves set state = 'stopped', detail = $2, since = now(),
+    update code_migrations set state = 'stopped', detail = $2, since = now(),
       course_id = (select course_id from buyers where buyer_id = $1) where state <> 'stopped')"};
 
 constexpr db::statement delete_waiting{"access.delete_waiting",

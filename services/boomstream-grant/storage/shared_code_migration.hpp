@@ -2,7 +2,7 @@
 //
 // It is unknown whether Boomstream gives one email a second code. So one buyer tries it first, and each one is looked
 // for in Boomstream's list before its code is used. A response with a different code stops the migration and reports a
-// problem (`codes_shared` in access.v_findings); it begins again, with one buyer, after an operator has paused and
+// problem (`codes_shared` in access.v_audit_findings); it begins again, with one buyer, after an operator has paused and
 // resumed writes.
 //
 //   live, shared   →  a second buyer is wanted, in the backfill queue; it gets no call while new passes wait

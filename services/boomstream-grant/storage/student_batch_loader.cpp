@@ -19,14 +19,14 @@ namespace {
 // into an array, since the planner does not inspect the result of a SELECT. A short visible list would seem cheaper
 // than the generic plan, and replanning each time takes longer than the query.
 constexpr db::statement claim_dirty{"access.claim_dirty", R"(
-    with taken as (delete from dirty where ctid = any (array (
-        select ctid from dirty where lane = $1 order by since limit $2 for update skip locked))
+    with taken as (delete from reconcile_queue where ctid = any (array (
+        select ctid from reconcile_queue where lane = $1 order by since limit $2 for update skip locked))
       returning user_id, since)
     select user_id, since from taken
     where (select set_config('coursegate.named', array_agg(user_id)::text, true) from taken) <> '')"};
 
 constexpr db::statement requeue_dirty{"access.leave_named",
-    "insert into dirty (user_id, lane, since)"
+    "insert into reconcile_queue (user_id, lane, since)"
     " select user_id, $3, since from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since)"};
 
 // Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
@@ -52,7 +52,7 @@ constexpr db::statement select_progress{"access.select_progress", R"(
       and e.stepik_user_id = any (array(select stepik_user_id from accounts.v_users
         where user_id = any (array(table named_students))))
       -- The Stepik ID was entered by staff and is unverified.
-      and not exists (select from accounts.v_stepik_notes n where n.stepik_user_id = e.stepik_user_id
+      and not exists (select from accounts.v_unverified_stepik_ids n where n.stepik_user_id = e.stepik_user_id
         and e.course_id <> all (n.courses)))"};
 
 constexpr db::statement select_entitlements{"access.select_entitlements", R"(
@@ -63,7 +63,7 @@ constexpr db::statement select_entitlements{"access.select_entitlements", R"(
       and (until is null or until > now()) group by 1, 2)"};
 
 constexpr db::statement select_student_expiries{"access.select_own_ends",
-    "select user_id, course_id, access_until from accounts.v_student_ends where user_id = any (array(table named_students))"};
+    "select user_id, course_id, access_until from accounts.v_student_expiries where user_id = any (array(table named_students))"};
 
 constexpr db::statement select_grants{"access.select_grants", R"(
     select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing, lane,
@@ -165,7 +165,7 @@ private:
         return found;
     }
 
-    // Puts students whose row another transaction has locked back into access.dirty, unchanged.
+    // Puts students whose row another transaction has locked back into access.reconcile_queue, unchanged.
     void requeue_locked(
         const pqxx::result& locked, const std::unordered_map<base::uuid, base::time_point>& since)
     {

@@ -23,7 +23,7 @@ struct batch
     std::vector<student> students;
     std::map<base::uuid, std::string> emails;
     std::map<base::uuid, std::vector<known_code>> codes; // of each student's buyers, gone buyers last
-    std::vector<base::uuid> dirty_ids; // ids taken from access.dirty, with or without an account
+    std::vector<base::uuid> dirty_ids; // ids taken from access.reconcile_queue, with or without an account
     bool full = false;                 // the limit was reached: there may be more
     bool has_locked_students = false;  // another transaction has locked a student's row: retry at once
 };

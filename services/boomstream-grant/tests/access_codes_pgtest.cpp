@@ -109,10 +109,10 @@ struct two_authors : world
         return query_number(
             "select count(*) from access.buyers where state = 'asked' and reason is not null and read_from is null");
     }
-    std::string migration_state() { return query_value("select state from access.code_moves"); }
+    std::string migration_state() { return query_value("select state from access.code_migrations"); }
     std::string finding_summary()
     {
-        return query_value("select kind || ' ' || buyers from access.v_findings");
+        return query_value("select kind || ' ' || buyers from access.v_audit_findings");
     }
 };
 
@@ -165,7 +165,7 @@ TEST_CASE("a shared code is migrated starting with one buyer, and deleted once t
         CHECK(w.query_number("select count(*) from access.v_buyer_hashes") == 4);
         CHECK(w.query_number("select count(*) from access.v_waiting_calls") == 0);
 
-        w.sql("insert into accounts.watched (course_id, lesson_id, user_id, last_at) values (247644, 12, '" +
+        w.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 12, '" +
               base::to_string(w.anna) + "', now() + interval '1 minute')");
         co_await w.run_migration_step();
         co_await w.until("watched", [&] { return !w.stub.has_buyer("SUB12", shared); });

@@ -55,15 +55,15 @@ TEST_CASE("Boomstream gets a student's own expiry, and nothing unlocks after it 
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.until("open", [&] { return w.count_events("grant_issued") == 1 && w.is_idle(); });
-        w.sql("insert into accounts.student_ends values ('" + base::to_string(changed.user_id) + "', " +
+        w.sql("insert into accounts.student_expiries values ('" + base::to_string(changed.user_id) + "', " +
               std::to_string(course_id) + ", '2090-06-30 20:59:59+00')");
         co_await w.deliver(changed);
         co_await w.until("its end", [&] { return end_of("SUB11") == "2090-06-30 23:59:59" && w.is_idle(); });
-        w.sql("update accounts.student_ends set access_until = now() + interval '2 seconds'");
+        w.sql("update accounts.student_expiries set access_until = now() + interval '2 seconds'");
         co_await w.deliver(changed);
         co_await w.until("its new end", [&] { return !end_of("SUB11").starts_with("2090") && w.is_idle(); });
         co_await w.until("the end has come", [&] {
-            return w.query_number("select count(*) from accounts.student_ends where access_until < now()") ==
+            return w.query_number("select count(*) from accounts.student_expiries where access_until < now()") ==
                    1;
         });
         co_await w.daemons[0]->grants.enqueue_due_students();
@@ -72,7 +72,7 @@ TEST_CASE("Boomstream gets a student's own expiry, and nothing unlocks after it 
         co_await w.record_and_deliver_pass(101, 12);
         co_await w.until("nothing is due", [&] { return w.is_idle(); });
         CHECK(w.count_events("grant_issued") == 1);
-        w.sql("delete from accounts.student_ends");
+        w.sql("delete from accounts.student_expiries");
         co_await w.deliver(changed);
         co_await w.until("open again",
             [&] { return w.count_events("grant_issued") == 2 && end_of("SUB11") == never && w.is_idle(); });
@@ -95,7 +95,7 @@ TEST_CASE("a changed expiry reaches Boomstream, in both directions and without a
             return end_of("SUB11") == "2090-06-30 23:59:59" && end_of("SUB12") == end_of("SUB11") &&
                    w.is_idle();
         });
-        CHECK(w.query_number("select count(*) from access.v_ends_to_follow") == 0);
+        CHECK(w.query_number("select count(*) from access.v_pending_expiry_updates") == 0);
         co_await set_access_expiry(w, "now() - interval '1 minute'");
         co_await w.until(
             "closed", [&] { return end_of("SUB11") < "2090" && end_of("SUB12") < "2090" && w.is_idle(); });
@@ -255,7 +255,7 @@ TEST_CASE("the earliest expiry is sent to Boomstream first")
               "4711");
         CHECK(
             w.query_value(
-                "select string_agg(course_id || ':' || waiting, ' ' order by course_id) from access.v_ends_to_follow") ==
+                "select string_agg(course_id || ':' || waiting, ' ' order by course_id) from access.v_pending_expiry_updates") ==
             "4711:1 247644:2");
         w.stub.release.set();
         co_await w.until("told", [&] { return w.is_idle(); });
@@ -272,7 +272,7 @@ TEST_CASE("an unsent grant is withdrawn when nothing unlocks its lesson any more
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "wanted");
         w.sql("update learning.enrolments set left_at = now();"
-              "insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users");
+              "insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
         co_await w.until(
             "taken back", [&] { return w.grant_states_of(anna, 11) == "(none)" && w.is_idle(); });
         CHECK(w.decision_reason(anna, 11) == "left_course");

@@ -24,7 +24,7 @@ std::vector<base::uuid> set_up_course(world& w)
         users.push_back(w.add_user(101 + i, "11111111" + std::to_string(i)));
         w.write_pass(101 + i, 11);
     }
-    w.sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users");
+    w.sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
     return users;
 }
 
@@ -144,7 +144,7 @@ TEST_CASE("a shorter access than the course's is extended by the audit")
         CHECK(w.stub.buyers["SUB11"]["111111110"].end == "2080-06-30 23:59:59");
         w.sql(
             "update catalog.courses set access_until = null;" // the first student now has an individual expiry
-            "insert into accounts.student_ends select user_id, course_id, ends_at from access.buyers"
+            "insert into accounts.student_expiries select user_id, course_id, ends_at from access.buyers"
             " where user_id = '" +
             base::to_string(users[0]) + "' limit 1");
         const auto id = co_await w.request_audit(false, 10);

@@ -26,7 +26,7 @@ struct school : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users");
+        sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
     }
 
     async::task<void> unlock_lesson()
@@ -65,7 +65,7 @@ struct school : world
         e.course_id = course_id;
         e.wish = std::move(action);
         if (e.wish != "leave") {
-            e.buyer_id = query_value("select foreign_id from access.v_foreign_buyers order by email limit 1");
+            e.buyer_id = query_value("select foreign_id from access.v_external_buyers order by email limit 1");
             e.user_id = base::to_string(ann);
         }
         e.actor = "anna";
@@ -79,7 +79,7 @@ struct school : world
         return query_value(
             "select state from access.v_buyer_requests where request_id = '" + base::to_string(id) + "'");
     }
-    int count_at_device_limit() { return query_number("select count(*) from access.v_used_up"); }
+    int count_at_device_limit() { return query_number("select count(*) from access.v_exhausted_activations"); }
     std::string email_of(const base::uuid& user) { return base::to_string(user) + "@example.org"; }
     stub_boomstream::stored_buyer& remote_buyer(const std::string& code)
     {
@@ -201,7 +201,7 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
     s.remote_buyer("888888888").email = "zoe@example.net";
     s.run_scenario([&]() -> async::task<void> {
         co_await s.run_audit();
-        CHECK(s.query_number("select buyers from access.v_findings where kind = 'foreign_buyers'") == 2);
+        CHECK(s.query_number("select buyers from access.v_audit_findings where kind = 'external_buyers'") == 2);
         CHECK(s.stub.count_changes() == 0);
 
         // What the student could watch stays unlocked, now by their own code.
@@ -214,10 +214,10 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
 
         const auto left = co_await s.request_import("leave");
         CHECK(left == "done");
-        CHECK(s.query_value("select kind from access.v_findings") == "(none)");
+        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
         CHECK(s.stub.has_buyer("SUB11", "888888888"));
         co_await s.run_audit(); // and it is not reported again
-        CHECK(s.query_value("select kind from access.v_findings") == "(none)");
+        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }
 
@@ -257,21 +257,21 @@ TEST_CASE("a deleted subscription is reported as long as the course uses it")
         co_await s.unlock_lesson();
         s.stub.next_lists = {failure_mode::not_found};
         co_await s.run_audit();
-        CHECK(s.query_value("select kind || ' ' || subscription_code from access.v_findings") ==
+        CHECK(s.query_value("select kind || ' ' || subscription_code from access.v_audit_findings") ==
               "subscription_gone SUB11");
         co_await s.run_audit();
-        CHECK(s.query_value("select kind from access.v_findings") == "(none)");
+        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
 
         // Nor is it reported once another one has replaced it.
         s.stub.next_lists = {failure_mode::not_found};
         co_await s.run_audit();
-        CHECK(s.query_value("select kind from access.v_findings") == "subscription_gone");
+        CHECK(s.query_value("select kind from access.v_audit_findings") == "subscription_gone");
         s.sql("update catalog.lesson_media set subscription_code = 'OTHER'");
         events::lesson_media_changed e;
         e.course_id = course_id;
         e.lesson_ids = {11};
         co_await s.deliver(e);
-        CHECK(s.query_value("select kind from access.v_findings") == "(none)");
+        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }
 
@@ -287,12 +287,12 @@ TEST_CASE("lost buyers are reported until an audit finds them all")
         s.stub.buyers["SUB11"].clear();
         co_await s.request_audit(false, 1);
         co_await s.until("one is left", [&] {
-            return s.query_value("select kind || ' ' || buyers from access.v_findings") ==
+            return s.query_value("select kind || ' ' || buyers from access.v_audit_findings") ==
                        "buyers_missing 1" &&
                    s.is_idle();
         });
         s.stub.buyers["SUB11"] = there;
         co_await s.run_audit();
-        CHECK(s.query_value("select kind from access.v_findings") == "(none)");
+        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }

@@ -25,7 +25,7 @@ struct backlog_world : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users on conflict do nothing");
+        sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users on conflict do nothing");
         db::session worker(instance::pool_settings(*this));
         settings_cache known;
         worker.transact([&](db::transaction& tx) {
@@ -110,7 +110,7 @@ TEST_CASE("an idle fresh queue leaves its permits to the backfill with one datab
     // Each round lasts long enough for the other queue to start its next round meanwhile.
     w.sql(R"(
     create function access.delay() returns trigger language plpgsql as 'begin perform pg_sleep(0.1); return null; end';
-    create trigger delay before delete on access.dirty execute function access.delay())");
+    create trigger delay before delete on access.reconcile_queue execute function access.delay())");
     w.run_scenario([&]() -> async::task<void> {
         // Let both queues finish their first look for work.
         for (int turn = 0; turn < 3; ++turn)

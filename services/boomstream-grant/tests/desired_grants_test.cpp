@@ -80,7 +80,7 @@ TEST_CASE("a lesson has one desired grant per subscription, however many parts i
     w.course.add_part(12, "PARTONE1");
     w.course.add_part(12, "PARTTWO2", "SUB");
     w.course.add_part(12, "PARTTHR3", "OTHER");
-    w.course.media_since[{12, "OTHER"}] = t0 - 1000h;
+    w.course.media_first_seen[{12, "OTHER"}] = t0 - 1000h;
     const auto d = w.decision_for(12);
     REQUIRE(d.desired.size() == 2);
     CHECK(d.desired[0].subscription == "SUB");
@@ -121,12 +121,12 @@ TEST_CASE("backfill: found by the first sweep, or older than the account or the 
 
     w = world{};
     pass_lesson(w, 12);
-    w.course.media_since[{12, "SUB"}] = t0 - 30min;
+    w.course.media_first_seen[{12, "SUB"}] = t0 - 30min;
     CHECK(priority_of(w, 12) == call_priority::backfill);
 
     w = world{};
     pass_lesson(w, 12);
-    w.course.media_since.clear(); // never seen before: it is new
+    w.course.media_first_seen.clear(); // never seen before: it is new
     CHECK(priority_of(w, 12) == call_priority::backfill);
 
     w = world{};

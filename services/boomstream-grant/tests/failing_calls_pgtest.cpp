@@ -17,7 +17,7 @@ struct failing_world : world
 
     std::string fault_kinds()
     {
-        return query_value("select coalesce(string_agg(kind, ' '), '') from access.v_faults");
+        return query_value("select coalesce(string_agg(kind, ' '), '') from access.v_problems");
     }
 
     // Skips every backoff until `condition` holds for the buyer.
@@ -37,7 +37,7 @@ struct failing_world : world
         sql("update access.buyers set failing_since = failing_since - interval '2 minutes'");
         co_await retry_until("failures + misses >= 4");
         CHECK(fault_kinds() == kind);
-        CHECK(query_number("select count(*) from access.v_faults where detail <> '' and people = 1") == 1);
+        CHECK(query_number("select count(*) from access.v_problems where detail <> '' and people = 1") == 1);
         stub.next.clear();
         co_await retry_until(when_recovered);
         CHECK(fault_kinds().empty());

@@ -185,7 +185,7 @@ public:
             [&](db::transaction& tx) { tx.exec(insert, course, lesson, part, media, subscription); });
         // As if it had been attached long ago, before the test's passes.
         sql(R"(
-    insert into access.media_since (course_id, lesson_id, subscription_code, since) select course_id,
+    insert into access.media_first_seen (course_id, lesson_id, subscription_code, since) select course_id,
       lesson_id,
       coalesce(subscription_code, 'SBXGROUP'), now() - interval '1 day' from catalog.lesson_media
     on conflict do nothing)");
@@ -459,7 +459,7 @@ public:
     bool is_idle()
     {
         return query_number(R"(
-    select (select count(*) from access.dirty)
+    select (select count(*) from access.reconcile_queue)
       + (select count(*) from access.buyers where due_at is not null or asked_until is not null))") == 0;
     }
 

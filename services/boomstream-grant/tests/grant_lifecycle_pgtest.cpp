@@ -73,7 +73,7 @@ TEST_CASE("a student without an account is granted as soon as there is one")
     add_small_course(w);
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
-        CHECK(w.query_number("select count(*) from access.dirty") == 0); // no account yet
+        CHECK(w.query_number("select count(*) from access.reconcile_queue") == 0); // no account yet
         const auto anna = w.add_user(101);
         w.sql("update accounts.users set created_at = now()");
         events::account_linked e;
@@ -356,7 +356,7 @@ TEST_CASE("the rate of calls is shared by all instances")
     w.run_scenario(
         [&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
-            w.sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users");
+            w.sql("insert into access.reconcile_queue (user_id, lane) select id, 'fresh' from accounts.users");
             co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == 30; }, 60s);
             const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             CHECK(took.count() > 1.2); // 30 calls at 20 a second, a few of them at once
@@ -376,7 +376,7 @@ TEST_CASE("lost events are found by the sweep")
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
         w.write_pass(101, 12);
         co_await w.daemons[0]->grants.enqueue_stale_students(); // reconciled a moment ago
-        CHECK(w.query_number("select count(*) from access.dirty") == 0);
+        CHECK(w.query_number("select count(*) from access.reconcile_queue") == 0);
         w.sql("update access.students set reconciled_at = now() - interval '2 hours'");
         co_await w.daemons[0]->grants.enqueue_stale_students();
         co_await w.wait_for_grant_state(anna, 12, "confirmed");

@@ -30,12 +30,12 @@ struct grouped_course : world
         sql(R"(
     update catalog.courses set default_subscription = 'SINGLE';
     insert into catalog.subscriptions (course_id, subscription_code, kind) values (247644, 'SINGLE', 'single');
-    insert into access.media_since select course_id, lesson_id, 'SINGLE', since from access.media_since;
-    insert into access.address_trials (course_id, subscription_code, videos, shares_address, due_at)
+    insert into access.media_first_seen select course_id, lesson_id, 'SINGLE', since from access.media_first_seen;
+    insert into access.duplicate_email_probes (course_id, subscription_code, videos, shares_address, due_at)
     values (247644, 'SINGLE', '{MEDIA019}', true, null))");
         co_await deliver_media_changed();
         const std::function<bool()> looked_at = [this] {
-            return query_number("select count(*) from access.dirty") == 0;
+            return query_number("select count(*) from access.reconcile_queue") == 0;
         };
         co_await until("everybody was looked at", looked_at);
     }
@@ -84,7 +84,7 @@ TEST_CASE(
             co_await c.request_manual_change(c.ann, 11, false);
         else {
             c.sql(
-                "insert into accounts.watched (course_id, lesson_id, user_id, last_at) values (247644, 11, '" +
+                "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 11, '" +
                 base::to_string(c.ann) + "', now() + interval '1 minute')");
             co_await c.daemons.at(0)->grants.migrate_from_groups();
         }
@@ -104,7 +104,7 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
         };
         const std::function<bool()> quiet = [&] { return c.is_idle(); };
         const std::function<bool()> is_reported = [&] {
-            return c.query_number("select count(*) from access.v_faults where kind = 'move_stopped'") == 1;
+            return c.query_number("select count(*) from access.v_problems where kind = 'move_stopped'") == 1;
         };
         // Whatever the clock does, no call is retried, and everybody keeps watching.
         const auto stays_stopped = [&](int calls) -> async::task<void> {

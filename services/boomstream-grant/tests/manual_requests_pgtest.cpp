@@ -238,9 +238,9 @@ TEST_CASE("a request with a missing prerequisite has fresh priority for a minute
         co_await w.daemons[0]->grants.stop(); // no worker takes the dirty mark
         w.sql("update access.requests set at = now() - interval '20 seconds'");
         co_await w.daemons[0]->grants.enqueue_unfinished_students();
-        CHECK(w.query_value("select lane from access.dirty") == "fresh");
-        w.sql("delete from access.dirty; update access.requests set at = now() - interval '2 minutes'");
+        CHECK(w.query_value("select lane from access.reconcile_queue") == "fresh");
+        w.sql("delete from access.reconcile_queue; update access.requests set at = now() - interval '2 minutes'");
         co_await w.daemons[0]->grants.enqueue_unfinished_students();
-        CHECK(w.query_value("select lane from access.dirty") == "backfill");
+        CHECK(w.query_value("select lane from access.reconcile_queue") == "backfill");
     });
 }

@@ -22,7 +22,7 @@ struct one_lesson
     {
         course.add_lesson(11, 1, 2);
         course.add_part(11, "MEDIA011", "SUB11");
-        course.media_since[{11, "SUB11"}] = now - std::chrono::hours(24 * 30);
+        course.media_first_seen[{11, "SUB11"}] = now - std::chrono::hours(24 * 30);
         course.add_rule("course", 7, rule, 7);
 
         anna.who.user_id = base::new_uuid();

@@ -28,7 +28,7 @@ inline authored_course make_sample_course()
     out.add_lesson(23, 2, 1);
     for (const auto& l : out.lessons) {
         out.add_part(l.id, "MEDIA0" + std::to_string(l.id));
-        out.media_since[{l.id, "SUB"}] = t0 - 1000h;
+        out.media_first_seen[{l.id, "SUB"}] = t0 - 1000h;
     }
     return out;
 }

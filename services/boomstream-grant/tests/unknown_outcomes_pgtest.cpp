@@ -67,7 +67,7 @@ TEST_CASE("a revoke behind an addbuyer that lands late leaves no buyer at Boomst
         co_await w.wait_for_unknown_outcome();
         co_await w.daemons[0]->grants.enqueue_stale_students();
         co_await w.until(
-            "looked at", [&] { return w.query_number("select count(*) from access.dirty") == 0; });
+            "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
         CHECK(w.grant_states_of(anna, 11) == "asked");
         CHECK(w.request_state(request) == "pending");
         w.stub.release.set();
@@ -160,7 +160,7 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
         w.run_scenario([&]() -> async::task<void> {
             co_await w.deliver(world::pass_event(101, 11), "boomstream-grant.passes");
             co_await w.until(
-                "looked at", [&] { return w.query_number("select count(*) from access.dirty") == 0; });
+                "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
             CHECK(w.grant_states_of(anna, 11) ==
                   "asked"); // nobody touches it while it may still be in progress
             CHECK(w.stub.calls["addbuyer"] == before);
@@ -185,7 +185,7 @@ TEST_CASE("a revoke waits for a grant whose outcome is unknown")
         co_await w.wait_for_unknown_outcome();
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.until(
-            "looked at", [&] { return w.query_number("select count(*) from access.dirty") == 0; });
+            "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
         CHECK(w.grant_states_of(anna, 11) == "asked");
         CHECK(w.request_state(request) == "pending");
         CHECK(w.decision_reason(anna, 11) == "closed_by_hand"); // our own pages are closed at once

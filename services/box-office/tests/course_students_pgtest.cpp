@@ -43,7 +43,7 @@ TEST_CASE("an event for students admits the enrolled, buyers and guests while th
 
     s.sql("insert into billing.test_v_reserved_courses (course_id, since) values (5, '2021-01-01')");
     CHECK(names_in("v_stream_rights") == "buyer early guest");
-    s.sql("insert into accounts.student_ends select id, 5, now() from accounts.users");
+    s.sql("insert into accounts.student_expiries select id, 5, now() from accounts.users");
     CHECK(names_in("v_stream_rights") == "buyer guest");
     s.sql("update catalog.courses set access_until = now()");
     CHECK(names_in("v_stream_rights").empty());

@@ -81,7 +81,7 @@ public:
             quoted(out.show_id) +
             ", 5, 'Open evening', now() + interval '72 hours', now() + interval '74 hours', 'Europe/Moscow',"
             " false, 'Main Street 1', 'announced');"
-            "insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount) values (" +
+            "insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount) values (" +
             quoted(out.kind_id) + ", " + quoted(out.show_id) + ", 5, 1, 'Stalls', 'RUB', 50000)");
         if (!changes.empty())
             sql("update tickets.shows set " + changes + " where show_id = " + quoted(out.show_id));

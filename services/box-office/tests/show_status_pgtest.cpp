@@ -11,7 +11,7 @@ TEST_CASE("a free event counts registrations instead of tickets sold", "[shows]"
     const auto overview = "/admin/events/" + base::to_string(s.add_show().show_id);
     CHECK_THAT(s.gateway.get(s.clara, overview).text, Catch::Contains("</strong> tickets sold"));
 
-    s.sql("update tickets.kinds set amount = 0");
+    s.sql("update tickets.ticket_types set amount = 0");
     CHECK_THAT(s.gateway.get(s.clara, overview).text, Catch::Contains("</strong> registrations"));
 }
 

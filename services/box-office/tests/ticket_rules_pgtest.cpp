@@ -16,7 +16,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
     s.stub_billing_view("v_bought_goods");
     s.sql("insert into billing.test_v_bought_goods (order_id, item_id, user_id, quantity, returned)"
           " select md5('order')::uuid, kind_id, " +
-          school::quoted(s.add_person().user_id) + ", 2, 0 from tickets.kinds");
+          school::quoted(s.add_person().user_id) + ", 2, 0 from tickets.ticket_types");
 
     const std::string reconcile = "select what from tickets.reconcile_order(md5('order')::uuid)";
     const std::string issued = reconcile + ";";
@@ -25,10 +25,10 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
         return "update tickets.tickets set " + columns + " where nth = " + std::to_string(nth) + ";";
     };
     const std::string second_checked_in =
-        "insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)"
+        "insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)"
         " select gen_random_uuid(), show_id, 'A', 'a', false from tickets.shows;"
         "insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)"
-        " select gen_random_uuid(), door_id, ticket_id, true, now() from tickets.doors, tickets.tickets where nth = 2;";
+        " select gen_random_uuid(), door_id, ticket_id, true, now() from tickets.entrances, tickets.tickets where nth = 2;";
     const std::string both_valid = "(valid,) (valid,)";
     const std::string second_stays = "(returned,billing) (valid,)";
 
@@ -39,7 +39,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
             {"a missing ticket", issued + "delete from tickets.tickets where nth = 1", reconcile, "(made)",
                 both_valid},
             {"a season has no tickets",
-                "update tickets.kinds set show_id = null, season = 'year', season_of = 'course'", reconcile,
+                "update tickets.ticket_types set show_id = null, season = 'year', season_of = 'course'", reconcile,
                 "", ""},
             {"a partial refund takes the last ticket", one_refunded, reconcile, "(returned)",
                 "(valid,) (returned,billing)"},
@@ -64,7 +64,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
                     change(2, "state = 'returned', returned_by = 'holder'"),
                 reconcile, "(restored)", "(valid,) (returned,holder)"},
             {"a late payment for a refunded show",
-                "insert into tickets.returned_shows select show_id, 'Clara' from tickets.shows", reconcile,
+                "insert into tickets.refunded_shows select show_id, 'Clara' from tickets.shows", reconcile,
                 "(made) (made) (returned) (returned)", "(returned,staff) (returned,staff)"},
         });
     testkit::check_sql_cases(s, "box-office",
@@ -83,8 +83,8 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
     s.add_show();
     s.sql(
         "insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)"
-        " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.kinds;"
-        "insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)"
+        " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.ticket_types;"
+        "insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)"
         " select md5(name)::uuid, show_id, name, name::bytea, false from tickets.shows, unnest('{A,B}'::text[]) name");
     const auto other_show = school::quoted(s.add_show().show_id);
     s.sql("update tickets.shows set starts_at = now(), ends_at = now() + interval '2 hours'");
@@ -100,7 +100,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
         "update tickets.shows set starts_at = now() - interval '9 hours', ends_at = now() - interval '7 hours'";
 
     testkit::check_sql_cases(s, "box-office",
-        "select title, is_let_in, objection from tickets.scans join tickets.doors using (door_id) order by 1",
+        "select title, is_let_in, objection from tickets.scans join tickets.entrances using (door_id) order by 1",
         {
             {"a valid ticket", "", scan("A"), "(,)", "(A,t,)"},
             {"a retry", scan("A"), scan("A"), "(,)", "(A,t,)"},
@@ -114,7 +114,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[door]")
             {"a device follows an objection", returned + scan("A", "true"), scan("A", "false"), "(returned,)",
                 "(A,f,returned)"},
             {"a valid entry cannot be undone", scan("A"), scan("A", "false"), "(,)", "(A,t,)"},
-            {"a door of another show", "update tickets.doors set show_id = " + other_show, scan("A"), "", ""},
+            {"a door of another show", "update tickets.entrances set show_id = " + other_show, scan("A"), "", ""},
             {"a scan after closing", closed_an_hour_ago, scan("A"), "", ""},
             {"an offline scan from before closing", closed_an_hour_ago, scan("A", "true", 2), "(,)",
                 "(A,t,)"},
@@ -141,8 +141,8 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[door]")
     school s;
     s.add_show();
     s.sql("insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth)"
-          " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.kinds;"
-          "insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)"
+          " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1 from tickets.ticket_types;"
+          "insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)"
           " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
     // In Sydney, midnight in UTC is late in the morning, and 6 April 2025 had 25 hours.
     const auto local = [](const std::string& time) { return "'2025-04-" + time + " Australia/Sydney'"; };
@@ -184,7 +184,7 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
         "insert into stage.streams (show_id) select show_id from tickets.shows;"
         "insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)"
         " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), n, md5('anna')::uuid, md5('anna')::uuid"
-        " from tickets.kinds, generate_series(1, 3) n");
+        " from tickets.ticket_types, generate_series(1, 3) n");
     const auto watched = [](int tickets, const std::string& when = "now() - interval '1 hour'") {
         return "insert into stage.viewed_minutes (show_id, user_id, minute, seconds, tickets) select show_id, md5('anna')::uuid, " +
                when + ", 60, " + std::to_string(tickets) + " from tickets.shows;";
@@ -194,12 +194,12 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
                "';";
     };
     const std::string replayed_with_second =
-        "insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount, recording_days)"
+        "insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount, recording_days)"
         " select md5('live')::uuid, show_id, 5, 2, 'Live only', 'RUB', 100, 0 from tickets.shows;"
         "update tickets.tickets set kind_id = md5('live')::uuid where nth = 1;"
         "insert into stage.replays (show_id, user_id) select show_id, md5('anna')::uuid from tickets.shows";
     const std::string season =
-        "insert into tickets.kinds (kind_id, course_id, number, title, currency, amount, season, season_of)"
+        "insert into tickets.ticket_types (kind_id, course_id, number, title, currency, amount, season, season_of)"
         " values (md5('season')::uuid, 5, 1, 'Year', 'RUB', 100, 'year', 'course');"
         "insert into billing.test_v_bought_goods (order_id, item_id, user_id, since, until)"
         " values (gen_random_uuid(), md5('season')::uuid, md5('anna')::uuid, now(), now() + interval '1 year');";

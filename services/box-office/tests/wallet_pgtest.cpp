@@ -23,7 +23,7 @@ struct reminder_fixture : school
         sql("insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id, held_since)"
             " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1, " +
             quoted(clara.user_id) + ", " + quoted(who.user_id) +
-            ", now() - interval '7 days' from tickets.kinds;"
+            ", now() - interval '7 days' from tickets.ticket_types;"
             "update tickets.tickets set " +
             changes + " where holder_id = " + quoted(who.user_id));
         return who;
@@ -126,7 +126,7 @@ TEST_CASE(
     const auto deliver = [&]() -> async::task<void> { co_await deliver_next_tickets(s.ctx); };
     CHECK_THROWS(testkit::run(s.loop, deliver));
     s.sql("update tickets.deliveries set created_at = now() - interval '2 minutes'");
-    CHECK(s.query_value("select kind from tickets.tickets_faults") == "tickets_missing");
+    CHECK(s.query_value("select kind from tickets.tickets_problems") == "tickets_missing");
     s.sql("alter table tickets.outbox drop constraint crashes");
     testkit::run(s.loop, [&]() -> async::task<void> { co_await (deliver() && deliver()); });
     CHECK(s.query_value(

@@ -61,7 +61,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
         tx.exec_script(R"(
             insert into accounts.users (id, email, first_name, created_at) values
               ('018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f', 'anna@example.org', E'Анна "\\"\n', '2026-01-02 03:04:05.678901+00');
-            insert into accounts.feed (xid, event_id, event, type)
+            insert into accounts.event_log (xid, event_id, event, type)
               select (pg_current_xact_id()::text::bigint + 1000)::text::xid8, gen_random_uuid(), '{"b": [1.50, null], "a": "\n"}', 'x'
               from generate_series(1, 3);
             insert into accounts.audit_log (who, what, target, request_id) values ('anna', 'x', 'course/5/x', '');
@@ -86,10 +86,10 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     // Restored events are visible to log readers, and new events come after them. Readers wait for older open
     // transactions (xmin), possibly another test's on this server, so the ids must be below the server's latest.
     CHECK(fresh.query_number(
-              "select count(*) from accounts.feed where xid < pg_snapshot_xmax(pg_current_snapshot())") == 3);
+              "select count(*) from accounts.event_log where xid < pg_snapshot_xmax(pg_current_snapshot())") == 3);
     owner.execute_plain(
-        "insert into accounts.feed (event_id, event, type) values (gen_random_uuid(), '{}', 'x')");
-    CHECK(fresh.query_number("select max(seq) from accounts.feed") == 4);
+        "insert into accounts.event_log (event_id, event, type) values (gen_random_uuid(), '{}', 'x')");
+    CHECK(fresh.query_number("select max(seq) from accounts.event_log") == 4);
 
     db::migrate(owner, slices::migrations());
     CHECK(fresh.query_number("select count(*) from accounts.users where email = 'anna@example.org'") == 1);

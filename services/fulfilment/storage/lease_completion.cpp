@@ -40,7 +40,7 @@ constexpr db::statement write_end{"fulfilment.end_lease", R"(
         ended_at = case when $2 <> 'waiting' then now() end, begun = false,
         token = case when $7 then token else nextval('fulfilment.lease_tokens') end
       where task_id = $1 returning token, worker_id, leased_at)
-    insert into fulfilment.lease_ends (token, task_id, worker_id, leased_at, ended_at, outcome, said)
+    insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome, said)
     select token, $1, case when $7 then worker_id end, case when $7 then leased_at else now() end, now(), $5, $6
     from changed)"};
 

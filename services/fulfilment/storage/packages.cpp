@@ -27,7 +27,7 @@ constexpr db::statement lock_package{"fulfilment.package_to_change",
     "select *, fields as asked from fulfilment.packages where package_id = $1 for no key update"};
 
 constexpr db::statement select_course{
-    "fulfilment.course", "select from catalog.v_course_heads where course_id = $1"};
+    "fulfilment.course", "select from catalog.v_course_titles where course_id = $1"};
 
 constexpr std::int64_t max_packages = 200; // of one course
 

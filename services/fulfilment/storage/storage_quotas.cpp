@@ -40,7 +40,7 @@ constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
       select package_id, 500 + octet_length(address) + octet_length(words) + pg_column_size(fields) as bytes
       from fulfilment.tasks
       union all select t.package_id, 200 + octet_length(l.said)
-      from fulfilment.lease_ends l join fulfilment.tasks t using (task_id)) texts
+      from fulfilment.lease_results l join fulfilment.tasks t using (task_id)) texts
     group by package_id order by package_id
     on conflict (package_id) do update set bytes = excluded.bytes where s.bytes <> excluded.bytes)"};
 

@@ -37,7 +37,7 @@ constexpr db::statement claim_tasks{"fulfilment.lease", R"(
       coalesce(w.name, '') as worker, o.lesson_id, o.lesson_title, o.reply_to
     from t join fulfilment.packages p using (package_id) left join fulfilment.files f using (task_id)
     left join fulfilment.task_topics o using (task_id)
-    left join fulfilment.lease_ends l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id
+    left join fulfilment.lease_results l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id
     order by t.free_at, t.number)"};
 
 constexpr db::statement select_next_free{"fulfilment.next_free", R"(
@@ -51,12 +51,12 @@ constexpr db::statement extend_lease{"fulfilment.extend", R"(
 
 // The result replaces the record that the lease ran out.
 constexpr db::statement resume_lease{"fulfilment.resume_lease", R"(
-    with ran_out as (delete from fulfilment.lease_ends
+    with ran_out as (delete from fulfilment.lease_results
       where token = $1 and task_id = $2 and worker_id = $3 and outcome = 'expired' returning task_id)
     update fulfilment.tasks set state = 'leased', ended_at = null where task_id = (select task_id from ran_out))"};
 
 constexpr db::statement select_same_end{"fulfilment.same_lease_end", R"(
-    select from fulfilment.lease_ends where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and said = $5)"};
+    select from fulfilment.lease_results where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and said = $5)"};
 
 constexpr db::statement select_expired{"fulfilment.expired", R"(
     select task_id from fulfilment.tasks where state = 'leased' and leased_until <= now()

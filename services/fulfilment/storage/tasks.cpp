@@ -42,7 +42,7 @@ constexpr db::statement select_tasks{"fulfilment.tasks", R"(
 
 constexpr db::statement select_past_leases{"fulfilment.past_leases", R"(
     select coalesce(w.name, '') as worker, l.leased_at, l.ended_at, l.outcome, l.said
-    from fulfilment.lease_ends l left join fulfilment.workers w using (worker_id) where l.task_id = $1 order by l.token)"};
+    from fulfilment.lease_results l left join fulfilment.workers w using (worker_id) where l.task_id = $1 order by l.token)"};
 
 constexpr db::statement select_file{
     "fulfilment.file", "select name, content from fulfilment.files where task_id = $1"};
@@ -56,8 +56,8 @@ constexpr db::statement update_requeued{"fulfilment.send_back",
 
 // A task can be requeued any number of times, so only its last reasons are kept.
 constexpr db::statement clear_early_reasons{"fulfilment.clear_early_reasons", R"(
-    update fulfilment.lease_ends set said = '' where token in (
-      select token from fulfilment.lease_ends where task_id = $1 and said <> '' order by token desc offset 20))"};
+    update fulfilment.lease_results set said = '' where token in (
+      select token from fulfilment.lease_results where task_id = $1 and said <> '' order by token desc offset 20))"};
 
 constexpr db::statement select_open_of_buyer{"fulfilment.open_tasks_of",
     "select task_id from fulfilment.tasks where user_id = $1 and state in ('waiting', 'leased', 'failed')"};
@@ -70,7 +70,7 @@ constexpr db::statement clear_task_texts{"fulfilment.clear_task_texts", R"(
       update fulfilment.tasks set user_id = $2, address = '', words = '', fields = '{}', external_id = null
       where user_id = $1 returning task_id),
     files as (delete from fulfilment.files where task_id in (select task_id from left_behind))
-    update fulfilment.lease_ends set said = '' where said <> '' and task_id in (select task_id from left_behind))"};
+    update fulfilment.lease_results set said = '' where said <> '' and task_id in (select task_id from left_behind))"};
 
 constexpr db::statement delete_days{
     "fulfilment.delete_days", "delete from fulfilment.buyer_days where user_id = $1"};

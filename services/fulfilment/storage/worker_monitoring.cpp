@@ -23,7 +23,7 @@ constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
       select l.worker_id, count(*)::int as n, count(*) filter (where outcome = 'done')::int as done,
         count(*) filter (where outcome in ('failed', 'expired'))::int as failed,
         percentile_disc(0.95) within group (order by l.ended_at - l.leased_at) filter (where outcome = 'done') as p95
-      from fulfilment.lease_ends l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
+      from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id is not null and l.ended_at >= $2 and ($1::bigint[] is null or p.course_id = any ($1)) group by 1)
     select w.worker_id, w.name, w.last_seen_at, w.silent_since, coalesce(has.n, 0) as has,
       coalesce(has.n, 0) + coalesce(had.n, 0) as leased, coalesce(done, 0) as done, coalesce(failed, 0) as failed,
@@ -45,14 +45,14 @@ constexpr db::statement upsert_worker{"fulfilment.upsert_worker", R"(
 constexpr db::statement mark_silent{"fulfilment.mark_silent", R"(
     update fulfilment.workers w set silent_since = last_seen_at
     where silent_since is null and exists (
-      select from fulfilment.lease_ends l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
+      select from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id = w.worker_id and l.ended_at > w.last_seen_at and l.outcome = 'expired'
         and w.last_seen_at < now() - 2 * make_interval(secs => p.lease_seconds))
     returning user_id, worker_id, name, last_seen_at)"};
 
 constexpr db::statement select_alert_recipients{"fulfilment.select_alert_recipients", R"(
     select distinct on (r.user_id) r.user_id, p.course_id
-    from fulfilment.lease_ends l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
+    from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
     cross join fulfilment.reviewers_of(p.course_id) r
     where l.worker_id = $1 and l.ended_at > $2 and l.outcome = 'expired' order by r.user_id, p.course_id)"};
 
@@ -63,13 +63,13 @@ constexpr db::statement claim_review_reminders{"fulfilment.claim_review_reminder
       from fulfilment.tasks t join fulfilment.packages p using (package_id)
       where t.state = 'waiting' group by p.course_id having min(t.created_at) < now() - interval '10 minutes'),
     told as (
-      insert into fulfilment.waiting_notices as last (course_id, told_at) select course_id, now() from waiting order by 1
+      insert into fulfilment.backlog_notifications as last (course_id, told_at) select course_id, now() from waiting order by 1
       on conflict (course_id) do update set told_at = now()
       where last.told_at < now() - interval '1 day'
         or last.told_at < (select since from waiting where course_id = last.course_id)
       returning course_id, told_at)
     select c.user_id, course_id, told_at, n, coalesce(h.title, '') as title
-    from told join waiting using (course_id) left join catalog.v_course_heads h using (course_id)
+    from told join waiting using (course_id) left join catalog.v_course_titles h using (course_id)
     cross join fulfilment.reviewers_of(course_id) c)"};
 
 constexpr db::statement count_silent{"fulfilment.count_silent",

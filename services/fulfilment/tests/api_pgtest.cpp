@@ -233,11 +233,11 @@ TEST_CASE(
     api_fixture w;
     w.sql(
         "insert into rewards.exams values (gen_random_uuid(), 6, 'Final', 1, 10, 70, 1, 0);"
-        "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_sold)"
+        "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_sold)"
         " select gen_random_uuid(), '{6}', 'en', '', '', '', '', is_sold from unnest('{t, f}'::bool[]) is_sold");
     for (const auto* const item :
-        {"select exam_id from rewards.exams", "select design_id from rewards.designs where is_sold",
-            "select design_id from rewards.designs where not is_sold"})
+        {"select exam_id from rewards.exams", "select design_id from rewards.certificate_templates where is_sold",
+            "select design_id from rewards.certificate_templates where not is_sold"})
         CHECK(w.call_api(w.clara, "PUT", "/v1/packages/" + w.query_value(item), "/v1/packages/{package_id}",
                   409, {{"course_id", 5}, {"title", "Mine"}, {"units_a_day", 2}})["field"] == "package_id");
 }

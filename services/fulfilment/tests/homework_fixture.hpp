@@ -125,7 +125,7 @@ public:
         const auto by = " - interval '" + interval + "'";
         sql("update fulfilment.tasks set created_at = created_at" + by + ", free_at = free_at" + by +
             ", due_at = due_at" + by + ", leased_at = leased_at" + by + ", leased_until = leased_until" + by +
-            ", ended_at = ended_at" + by + ";update fulfilment.lease_ends set leased_at = leased_at" + by +
+            ", ended_at = ended_at" + by + ";update fulfilment.lease_results set leased_at = leased_at" + by +
             ", ended_at = ended_at" + by + ";update fulfilment.workers set last_seen_at = last_seen_at" + by);
     }
 

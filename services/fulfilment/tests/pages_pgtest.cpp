@@ -225,7 +225,7 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     const auto seller = testkit::team_member(o, 5, {"sales"});
     const auto notified = [&](const std::string& later) {
         o.advance_time(later);
-        o.sql("update fulfilment.waiting_notices set told_at = told_at - interval '" + later + "'");
+        o.sql("update fulfilment.backlog_notifications set told_at = told_at - interval '" + later + "'");
         o.transact(notify_pending_reviews);
         return o.query_value(
             "select count(*) from fulfilment.outbox where body like '%Homework is awaiting review%'");

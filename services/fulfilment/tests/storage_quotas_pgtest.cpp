@@ -110,7 +110,7 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
     // Results count too.
     w.sql(
         "update fulfilment.packages set takes_file = false;"
-        "insert into fulfilment.lease_ends (token, task_id, leased_at, ended_at, outcome, said) values (1, '" +
+        "insert into fulfilment.lease_results (token, task_id, leased_at, ended_at, outcome, said) values (1, '" +
         w.uuid_text(text_only.task_id) + "', now(), now(), 'failed', repeat('x', 1000000))");
     w.transact([](db::transaction& tx) { measure_storage_usage(tx, {}); });
     CHECK_THAT(w.submission_error(boris, w.make_submission(), {1, 1, 9, 9}), Catch::Contains("This package"));

@@ -116,7 +116,7 @@ private:
         const auto ended = random_time_before(now_, 60 * 24 * 45);
         const auto leased = ended - 1us * random_below(1'000'000'000);
         sql_
-            << "insert into fulfilment.lease_ends (token, task_id, worker_id, leased_at, ended_at, outcome) values ("
+            << "insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome) values ("
             << ++token_ << ", '" << base::to_string(task_id) << "', '" << base::to_string(who) << "', "
             << sql_literal(leased) << ", " << sql_literal(ended) << ", '" << outcome << "');";
         if (ended < now_ - stats_period)
@@ -194,7 +194,7 @@ void check_random_statistics(unsigned count)
         INFO("seed " << seed);
         const auto now = base::now();
         const random_history past(seed, w.reviews, other, now);
-        w.sql("truncate fulfilment.tasks, fulfilment.lease_ends, fulfilment.workers cascade;" + past.sql());
+        w.sql("truncate fulfilment.tasks, fulfilment.lease_results, fulfilment.workers cascade;" + past.sql());
         check_statistics(w, past, site::all_rights(), now);
         check_statistics(w, past, clara, now);
     }

@@ -69,13 +69,13 @@ constexpr db::statement delete_left{
 
 constexpr db::statement select_own{"guests.invitations_of", R"(
     select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until, g.user_id is null as waits
-    from guests.guests g left join catalog.v_course_heads c using (course_id)
+    from guests.guests g left join catalog.v_course_titles c using (course_id)
     where coalesce(g.user_id, g.address_of) = $1 and (g.until is null or g.until > now())
       and (g.user_id is not null or exists (select from accounts.v_emails p
         where p.user_id = $1 and lower(p.email) = lower(g.email) and p.written_by is null))
     union all
     select g.guest_id, l.course_id, coalesce(c.title, ''), l.until, false
-    from guests.link_guests g join guests.links l using (link_id) left join catalog.v_course_heads c using (course_id)
+    from guests.link_guests g join guests.links l using (link_id) left join catalog.v_course_titles c using (course_id)
     where g.user_id = $1 and g.state = 'in' and (l.until is null or l.until > now()) order by 3, 2)"};
 
 constexpr db::statement accept_own{"guests.accept", R"(
@@ -95,7 +95,7 @@ constexpr db::statement select_holder{"guests.holder_of", R"(
 
 constexpr db::statement select_email_status{"guests.select_email_status", R"(
     select case when sent_at is null then 'waits' else 'sent' end as state
-    from accounts.v_invitation_letters where invited_id = $1)"};
+    from accounts.v_invitation_emails where invited_id = $1)"};
 
 constexpr db::statement delete_own{"guests.decline", R"(
     delete from guests.guests where guest_id = $1
@@ -107,7 +107,7 @@ constexpr db::statement count_guests{"guests.count_others",
     "select count(*) as n from guests.guests where course_id = $1 and lower(email) <> lower($2)"};
 
 constexpr db::statement select_title{
-    "guests.course_title", "select title from catalog.v_course_heads where course_id = $1"};
+    "guests.course_title", "select title from catalog.v_course_titles where course_id = $1"};
 
 std::string course_title_or_id(std::int64_t course_id, const std::string& title)
 {

@@ -22,7 +22,7 @@ constexpr db::statement select_card{"guests.invitation_card", R"(
             where a.user_id = $3 and o.link_id = l.link_id) then 'used_up' else guests.state_of(l) end
       from guests.links l left join guests.link_guests g on g.link_id = l.link_id and g.user_id = $3
       where not $1 and l.link_id = $2) i
-    left join catalog.v_course_heads c using (course_id) left join learning.v_covers v using (course_id)
+    left join catalog.v_course_titles c using (course_id) left join learning.v_covers v using (course_id)
     left join accounts.v_users u on u.user_id = i.host_id)"};
 
 } // namespace

@@ -30,7 +30,7 @@ constexpr db::statement count_new_links{"guests.count_new_links",
 
 constexpr db::statement insert_link{"guests.make_link", R"(
     insert into guests.links as l (link_id, course_id, name, made_by, uses, expires_at, until)
-    select $1, course_id, $3, $4, $5, $6, $7 from catalog.v_course_heads where course_id = $2
+    select $1, course_id, $3, $4, $5, $6, $7 from catalog.v_course_titles where course_id = $2
     returning l.*, guests.state_of(l) as state)"};
 
 constexpr db::statement update_closed{"guests.close_link",
@@ -87,7 +87,7 @@ constexpr db::statement delete_link_guests{
 
 constexpr db::statement delete_retained_removals{"guests.delete_retained_removals", R"(
     delete from guests.link_guests
-    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
 std::string link_audit_target(const guest_link& l)
 {

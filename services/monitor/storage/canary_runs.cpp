@@ -16,12 +16,12 @@ constexpr std::string_view canary_service = "monitor";
 // The run gets a lesson if its course has had none for $3 seconds. The lesson's video must need a new buyer: if the
 // student already has the group's code, Boomstream would not be called.
 constexpr db::statement insert_round{"monitor.begin_round", R"(
-    insert into monitor.rounds (round_id, user_id, course_id, lesson_id)
+    insert into monitor.canary_runs (round_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
         join learning.v_structure l using (course_id, lesson_id)
         where m.course_id = c.course_id and not l.vanished and coalesce(m.subscription_code, c.default_subscription) is not null
           and not exists (select from accounts.v_boomstream_pause)
-          and not exists (select from monitor.rounds r where r.course_id = c.course_id and r.piece = ''
+          and not exists (select from monitor.canary_runs r where r.course_id = c.course_id and r.piece = ''
             and r.closed_at > now() - $3::bigint * interval '1 second')
           and not exists (select from access.v_grants g where g.user_id = s.user_id and g.state <> 'revoked'
             and ((g.has_group_code and g.subscription_code = coalesce(m.subscription_code, c.default_subscription))
@@ -29,11 +29,11 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
         order by l.module_position, l.lesson_position, m.part limit 1)
     from accounts.v_emails e join accounts.v_students s using (user_id)
     join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
-    join catalog.v_course_heads c on c.course_id = n.course_id and c.state = 'connected'
+    join catalog.v_course_titles c on c.course_id = n.course_id and c.state = 'connected'
     where lower(e.email) = lower($2) and not e.shares_email
-      and not exists (select from monitor.rounds r where r.ended_at is null and r.began_at > now() - interval '3 minutes')
-    order by (select max(r.began_at) from monitor.rounds r where r.course_id = c.course_id) nulls first, c.course_id limit 1
-    returning user_id, course_id, lesson_id, (select stepik_user_id from accounts.v_students v where v.user_id = rounds.user_id))"};
+      and not exists (select from monitor.canary_runs r where r.ended_at is null and r.began_at > now() - interval '3 minutes')
+    order by (select max(r.began_at) from monitor.canary_runs r where r.course_id = c.course_id) nulls first, c.course_id limit 1
+    returning user_id, course_id, lesson_id, (select stepik_user_id from accounts.v_students v where v.user_id = canary_runs.user_id))"};
 
 // Until a course has been swept, no student is enrolled, so the canary does not count as missing.
 constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R"(
@@ -43,13 +43,13 @@ constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R
     and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
 
 constexpr db::statement mark_opened{
-    "monitor.open_lesson", "update monitor.rounds set opened_at = now() where round_id = $1"};
+    "monitor.open_lesson", "update monitor.canary_runs set opened_at = now() where round_id = $1"};
 
 constexpr db::statement mark_closed{"monitor.close_lesson",
-    "update monitor.rounds set closed_at = now() where round_id = $1 and opened_at is not null and closed_at is null"};
+    "update monitor.canary_runs set closed_at = now() where round_id = $1 and opened_at is not null and closed_at is null"};
 
 constexpr db::statement mark_ended{"monitor.end_round",
-    "update monitor.rounds set ended_at = now(), piece = $2, detail = $3 where round_id = $1"};
+    "update monitor.canary_runs set ended_at = now(), piece = $2, detail = $3 where round_id = $1"};
 
 // A request that comes too soon is throttled, so it counts with the result of the previous request.
 constexpr db::statement select_sync_step{"monitor.reading_of_canary", R"(
@@ -79,7 +79,7 @@ constexpr db::statement select_boomstream_step{"monitor.answering_of_boomstream"
 
 constexpr db::statement select_last{"monitor.last_round", R"(
     select piece, detail, ended_at, extract(epoch from ended_at - began_at)::double precision as seconds
-    from monitor.rounds where ended_at > now() - interval '1 hour' order by began_at desc limit 1)"};
+    from monitor.canary_runs where ended_at > now() - interval '1 hour' order by began_at desc limit 1)"};
 
 step_status read_step_status(const pqxx::result& found)
 {

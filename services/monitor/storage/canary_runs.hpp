@@ -1,4 +1,4 @@
-// monitor.rounds: the canary's runs, and how far each has come.
+// monitor.canary_runs: the canary's runs, and how far each has come.
 //
 // Each step is one transaction, including its events. A crash between two steps leaves an unfinished run: its lesson
 // closes by itself after ten minutes (v_entitlements), and the next run can begin three minutes after this run began.

@@ -11,14 +11,14 @@ namespace {
 // A problem in one course concerns only its author; a component is broken when all courses have the problem. Two
 // failed runs of the canary student count too, whatever the daemons report.
 constexpr db::statement select_broken{"monitor.find_broken", R"(
-    with canary as (select (array_agg(piece order by began_at desc))[1] as piece from (select piece, began_at from monitor.rounds
+    with canary as (select (array_agg(piece order by began_at desc))[1] as piece from (select piece, began_at from monitor.canary_runs
         where ended_at > now() - interval '15 minutes' order by began_at desc limit 2) last
         having count(*) filter (where piece <> '') = 2
-          and exists (select from catalog.v_course_heads where state = 'connected')), -- else it has nowhere to try again
-      asked as (select h.* from access.v_provider_health h join catalog.v_course_heads c using (course_id) where c.state = 'connected'),
+          and exists (select from catalog.v_course_titles where state = 'connected')), -- else it has nowhere to try again
+      asked as (select h.* from access.v_provider_health h join catalog.v_course_titles c using (course_id) where c.state = 'connected'),
       found (part, is_broken) as (values
       ('stepik', exists (select from canary where piece = 'stepik') or coalesce((select bool_and(not h.ok)
-        from learning.v_course_health h join catalog.v_course_heads c using (course_id)
+        from learning.v_course_health h join catalog.v_course_titles c using (course_id)
         where c.state = 'connected' and h.last_good_sweep_at is not null), false)),
       ('boomstream', exists (select from canary where piece = 'boomstream')
         or coalesce((select bool_and(not ok) or bool_or(circuit = 'open') from asked), false)),
@@ -55,20 +55,20 @@ constexpr db::statement select_latency{"monitor.read_pace", R"(
       avg((seconds <= $1)::int)::double precision as in_time,
       percentile_disc(0.5) within group (order by seconds) as p50, percentile_disc(0.95) within group (order by seconds) as p95,
       percentile_disc(0.99) within group (order by seconds) as p99
-    from monitor.recent_videos left join catalog.v_course_heads c using (course_id)
+    from monitor.recent_videos left join catalog.v_course_titles c using (course_id)
     group by course_id, c.title order by 2, 1)"};
 
 constexpr db::statement delete_old_videos{"monitor.delete_old_videos",
-    "delete from monitor.videos where confirmed_at < now() - interval '30 days'"};
+    "delete from monitor.grant_timings where confirmed_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_rounds{
-    "monitor.delete_old_rounds", "delete from monitor.rounds where began_at < now() - interval '30 days'"};
+    "monitor.delete_old_rounds", "delete from monitor.canary_runs where began_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_outages{
     "monitor.delete_old_outages", "delete from monitor.outages where ended_at < now() - interval '30 days'"};
 // After a day the student has been reconciled many times, so the lost event no longer matters.
 constexpr db::statement delete_old_awaited{"monitor.delete_old_awaited",
-    "delete from monitor.awaited where came_at < now() - interval '1 day' and parked_at is null"};
+    "delete from monitor.pending_events where came_at < now() - interval '1 day' and parked_at is null"};
 constexpr db::statement delete_old_arrivals{
-    "monitor.delete_old_arrivals", "delete from monitor.arrivals where hour < now() - interval '2 days'"};
+    "monitor.delete_old_arrivals", "delete from monitor.queue_counts where hour < now() - interval '2 days'"};
 
 } // namespace
 

@@ -1,5 +1,5 @@
 // The state of the components that /status shows, their outages (monitor.outages), and the time from a pass to its
-// unlocked video (monitor.videos).
+// unlocked video (monitor.grant_timings).
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -49,7 +49,7 @@ struct unlock_latency
     std::int64_t course_id = 0;
     std::string title;
     std::int64_t videos = 0;
-    double in_time = 0; // the share of `videos` that opened within the target, 0 to 1
+    double in_time = 0; // the share of `grant_timings` that opened within the target, 0 to 1
     double p50 = 0, p95 = 0, p99 = 0;
 };
 std::vector<unlock_latency> load_unlock_latency(db::transaction& tx, std::chrono::seconds target);

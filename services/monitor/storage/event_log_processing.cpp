@@ -9,24 +9,24 @@ namespace coursegate::monitor {
 namespace {
 
 constexpr db::statement lock_cursor{
-    "monitor.lock_cursor", "select xid::text as xid, seq from monitor.place_in_log for update"};
+    "monitor.lock_cursor", "select xid::text as xid, seq from monitor.event_log_cursor for update"};
 
 constexpr db::statement find_page_end{"monitor.find_page_end", R"(
     select xid::text as xid, seq, rows from (select xid, seq, count(*) over () as rows from
-        (select xid, seq from accounts.v_feed where (xid, seq) > ($1::xid8, $2::bigint)
+        (select xid, seq from accounts.v_event_log where (xid, seq) > ($1::xid8, $2::bigint)
           and xid < pg_snapshot_xmin(pg_current_snapshot()) order by xid, seq limit $3) page) counted
     order by counted.xid desc, seq desc limit 1)"};
 
 // The statements below take the same page.
 constexpr db::statement count_arrivals{"monitor.count_arrivals", R"(
-    insert into monitor.arrivals as a (queue, hour, came)
+    insert into monitor.queue_counts as a (queue, hour, came)
     select q.queue, date_trunc('hour', e.recorded_at), count(*) from monitor.events_between($1, $2, $3, $4) e
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) group by 1, 2
     on conflict (queue, hour) do update set came = a.came + excluded.came)"};
 
 // Whatever a course's first sweep finds may wait for long.
 constexpr db::statement await_work{"monitor.await_work", R"(
-    insert into monitor.awaited (event_id, queue, type, came_at, course_id, lesson_id, stepik_user_id, request_id)
+    insert into monitor.pending_events (event_id, queue, type, came_at, course_id, lesson_id, stepik_user_id, request_id)
     select (event->>'id')::uuid, queue, type, recorded_at, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'stepik_user_id')::bigint, (data->>'request_id')::uuid
     from monitor.events_between($1, $2, $3, $4)
@@ -38,13 +38,13 @@ constexpr db::statement await_work{"monitor.await_work", R"(
     where data->>'backfill' is distinct from 'true' on conflict do nothing)"};
 
 constexpr db::statement await_inbox_rows{"monitor.await_notes", R"(
-    insert into monitor.awaited (event_id, queue, type, came_at)
+    insert into monitor.pending_events (event_id, queue, type, came_at)
     select (event->>'id')::uuid, queue, type, recorded_at from monitor.events_between($1, $2, $3, $4)
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) where recorded_at > $7::timestamptz
     on conflict do nothing)"};
 
 constexpr db::statement record_videos{"monitor.record_videos", R"(
-    insert into monitor.videos (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at)
+    insert into monitor.grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at)
     select (data->>'grant_id')::uuid, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'passed_after')::timestamptz, (data->>'passed_before')::timestamptz, (data->>'seen_at')::timestamptz,
       (data->>'asked_at')::timestamptz, (data->>'confirmed_at')::timestamptz
@@ -55,13 +55,13 @@ constexpr db::statement record_videos{"monitor.record_videos", R"(
     returning course_id, extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision as seconds)"};
 
 constexpr db::statement record_notified{"monitor.record_notified", R"(
-    update monitor.videos v set told_at = (e.data->>'told_at')::timestamptz
+    update monitor.grant_timings v set told_at = (e.data->>'told_at')::timestamptz
     from monitor.events_between($1, $2, $3, $4) e join access.v_grants g on g.user_id = (e.data->>'user_id')::uuid
       and g.course_id = (e.data->>'course_id')::bigint and e.data->'lesson_ids' @> to_jsonb(g.lesson_id)
     where e.type = 'notification_sent' and v.grant_id = g.grant_id and v.told_at is null)"};
 
 constexpr db::statement advance_cursor{
-    "monitor.move_in_log", "update monitor.place_in_log set xid = $1::xid8, seq = $2"};
+    "monitor.move_in_log", "update monitor.event_log_cursor set xid = $1::xid8, seq = $2"};
 
 // The queues' bindings: one entry per queue and event type.
 struct queue_bindings
@@ -84,7 +84,7 @@ queue_bindings list_queue_bindings(const std::function<bool(const amqp::queue&)>
 } // namespace
 
 const db::due_condition log_has_new_events{std::chrono::seconds(2), R"(
-    (select seq from accounts.v_feed where (xid, seq) > ((select xid from monitor.place_in_log), (select seq from monitor.place_in_log))
+    (select seq from accounts.v_event_log where (xid, seq) > ((select xid from monitor.event_log_cursor), (select seq from monitor.event_log_cursor))
       order by xid, seq limit 1) is not null)"};
 
 bool is_bad_event_error(const std::exception& error)

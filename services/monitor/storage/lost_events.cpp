@@ -14,12 +14,12 @@ namespace {
 // A pass is done when its lesson's decision no longer says that tasks are missing. There is nothing to decide
 // for a student without an account here, or whose Stepik id is only a note by staff.
 constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
-    delete from monitor.awaited a where case a.queue
+    delete from monitor.pending_events a where case a.queue
       when 'boomstream-grant.passes' then
         not exists (select from accounts.v_students s where s.stepik_user_id = a.stepik_user_id)
         or not exists (select from learning.v_structure l where l.course_id = a.course_id and l.lesson_id = a.lesson_id
           and not l.vanished)
-        or exists (select from accounts.v_stepik_notes n where n.stepik_user_id = a.stepik_user_id and a.course_id <> all (n.courses))
+        or exists (select from accounts.v_unverified_stepik_ids n where n.stepik_user_id = a.stepik_user_id and a.course_id <> all (n.courses))
         or exists (select from accounts.v_students s join access.v_lesson_decision d using (user_id)
           where s.stepik_user_id = a.stepik_user_id and d.course_id = a.course_id and d.lesson_id = a.lesson_id
             and d.reason <> 'not_passed')
@@ -33,29 +33,29 @@ constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
 
 // A disabled module's queues and inbox are gone. Its events would count as lost if it were enabled again.
 constexpr db::statement delete_of_removed_queues{
-    "monitor.delete_of_removed_queues", "delete from monitor.awaited where queue <> all ($1::text[])"};
+    "monitor.delete_of_removed_queues", "delete from monitor.pending_events where queue <> all ($1::text[])"};
 
 // Here and in select_counts: a trace may take 3 seconds.
 constexpr db::statement mark_dead_lettered{"monitor.mark_dead_lettered", R"(
-    update monitor.awaited set parked_at = now() where (event_id, queue) in (select event_id, queue from monitor.awaited
+    update monitor.pending_events set parked_at = now() where (event_id, queue) in (select event_id, queue from monitor.pending_events
       where queue = $1 and came_at < now() - interval '3 seconds' order by came_at limit $2))"};
 
 constexpr db::statement delete_dropped{"monitor.delete_dropped", R"(
-    with gone as (delete from monitor.awaited where parked_at < now() - interval '1 minute' returning queue)
-    insert into monitor.arrivals as a (queue, hour, dropped) select queue, date_trunc('hour', now()), count(*) from gone group by queue
+    with gone as (delete from monitor.pending_events where parked_at < now() - interval '1 minute' returning queue)
+    insert into monitor.queue_counts as a (queue, hour, dropped) select queue, date_trunc('hour', now()), count(*) from gone group by queue
     on conflict (queue, hour) do update set dropped = a.dropped + excluded.dropped)"};
 
 constexpr db::statement select_counts{"monitor.count_queues", R"(
     select queue, coalesce(c.came, 0) as came, coalesce(c.dropped, 0) as dropped, coalesce(w.unsettled, 0) as unsettled,
       coalesce(w.parked, 0) as parked
-    from (select queue, sum(came) as came, sum(dropped) as dropped from monitor.arrivals
+    from (select queue, sum(came) as came, sum(dropped) as dropped from monitor.queue_counts
       where hour > now() - interval '24 hours' group by queue) c
     full join (select queue, count(*) filter (where parked_at is null) as unsettled,
         count(*) filter (where parked_at is not null and came_at > now() - interval '24 hours') as parked
-      from monitor.awaited where came_at < now() - interval '3 seconds' group by queue) w using (queue))"};
+      from monitor.pending_events where came_at < now() - interval '3 seconds' group by queue) w using (queue))"};
 
 constexpr db::statement mark_recovered{"monitor.mark_recovered", R"(
-    update monitor.awaited a set helped_at = now() from accounts.v_students s
+    update monitor.pending_events a set helped_at = now() from accounts.v_students s
     where s.stepik_user_id = a.stepik_user_id and a.queue = 'boomstream-grant.passes' and a.helped_at is null
       and a.parked_at is null and a.came_at < now() - interval '90 seconds'
     returning s.user_id, a.course_id)"};

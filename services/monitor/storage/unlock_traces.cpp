@@ -12,12 +12,12 @@ namespace {
 constexpr db::statement select_finished{"monitor.finished_passes", R"(
     select grant_id, course_id, lesson_id, least(coalesce(passed_before, seen_at), seen_at) as passed_before, seen_at, asked_at,
       confirmed_at, told_at
-    from monitor.videos where exported_at is null and confirmed_at > now() - interval '1 hour'
+    from monitor.grant_timings where exported_at is null and confirmed_at > now() - interval '1 hour'
       and (told_at is not null or confirmed_at < now() - interval '1 minute')
     order by confirmed_at limit $1)"};
 
 constexpr db::statement update_exported{"monitor.update_exported",
-    "update monitor.videos set exported_at = now() where grant_id = any ($1::uuid[])"};
+    "update monitor.grant_timings set exported_at = now() where grant_id = any ($1::uuid[])"};
 
 } // namespace
 

@@ -1,4 +1,4 @@
-// The rows of monitor.videos that the trace collector has not received yet.
+// The rows of monitor.grant_timings that the trace collector has not received yet.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

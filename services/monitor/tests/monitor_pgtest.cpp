@@ -53,12 +53,12 @@ public:
     // web-gateway writes it into the log.
     void log_event(const std::string& type, const std::string& data, const std::string& at = "now()")
     {
-        sql("insert into accounts.feed (event_id, event, type, recorded_at) select id, jsonb_build_object('id', id, 'type', '" +
+        sql("insert into accounts.event_log (event_id, event, type, recorded_at) select id, jsonb_build_object('id', id, 'type', '" +
             type + "', 'data', '" + data + "'::jsonb), '" + type + "', " + at + " from gen_random_uuid() id");
         // The log is read up to the oldest transaction that runs on the server, and other tests have some.
         REQUIRE(testkit::eventually(std::chrono::seconds(20), [this] {
             return query_value(
-                       "select count(*) from accounts.feed where xid >= pg_snapshot_xmin(pg_current_snapshot())") ==
+                       "select count(*) from accounts.event_log where xid >= pg_snapshot_xmin(pg_current_snapshot())") ==
                    "0";
         }));
     }
@@ -126,7 +126,7 @@ TEST_CASE("an unprocessed lesson_passed counts as missing until it is processed"
     CHECK(s.settle_and_count()["boomstream-grant.passes"].unsettled == 1); // as it was before the pass
     s.in_transaction(recover_lost_passes);
     CHECK(s.query_value("select type from monitor.outbox") == "(none)"); // it may still be in progress
-    s.sql("update monitor.awaited set came_at = came_at - interval '90 seconds'");
+    s.sql("update monitor.pending_events set came_at = came_at - interval '90 seconds'");
     s.in_transaction(recover_lost_passes);
     s.in_transaction(recover_lost_passes);
     CHECK(s.query_value("select string_agg(type, ' ') from monitor.outbox") == "entitlement_changed");
@@ -151,11 +151,11 @@ TEST_CASE("dead letters and discarded messages do not count as missing")
     monitor_fixture s;
     s.log_event("lesson_passed", pass, a_while_ago);
     CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
-    s.sql("update monitor.awaited set came_at = came_at - interval '2 days'");
+    s.sql("update monitor.pending_events set came_at = came_at - interval '2 days'");
     s.in_transaction(purge_old_rows); // a dead letter does not mask another missing event
     CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
-    CHECK(s.query_value("select count(*) from monitor.awaited") == "1");
-    s.sql("update monitor.awaited set parked_at = parked_at - interval '2 minutes'");
+    CHECK(s.query_value("select count(*) from monitor.pending_events") == "1");
+    s.sql("update monitor.pending_events set parked_at = parked_at - interval '2 minutes'");
     const auto passes = s.settle_and_count()["boomstream-grant.passes"];
     CHECK(passes.unsettled == 0);
     CHECK(passes.dropped == 1);
@@ -173,7 +173,7 @@ TEST_CASE("an event counts as missing in every queue whose consumer has no inbox
     const auto accounts = s.settle_and_count()["guest-list.accounts"];
     CHECK(accounts.received == 2);
     CHECK(accounts.unsettled == 1);
-    note("event_id::text from accounts.feed");
+    note("event_id::text from accounts.event_log");
     CHECK(s.settle_and_count()["guest-list.accounts"].unsettled == 0);
 }
 
@@ -208,7 +208,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
         return find_failing_components(tx, std::chrono::seconds(60));
     };
     const auto fail =
-        "insert into monitor.rounds (round_id, user_id, course_id, ended_at, piece) values (gen_random_uuid(), '" +
+        "insert into monitor.canary_runs (round_id, user_id, course_id, ended_at, piece) values (gen_random_uuid(), '" +
         s.anna + "', 5, now(), 'boomstream')";
     s.sql(fail);
     CHECK(s.in_transaction(load).empty()); // it is tried again first

@@ -9,7 +9,7 @@ constexpr db::statement insert_retained_attempts{"rewards.retain_attempts", R"(
     insert into rewards.retained_attempts (user_id, exam_id, used, handed_in_at)
     select user_id, exam_id, greatest(0, count(*) filter (where s.order_id is null) - coalesce(g.tries, 0)),
         max(coalesce(s.handed_in_at, now()))
-    from rewards.sittings s left join rewards.given_tries g using (user_id, exam_id)
+    from rewards.exam_attempts s left join rewards.extra_attempts g using (user_id, exam_id)
     where user_id = $1 and not s.is_trial group by user_id, exam_id, g.tries
     on conflict do nothing)"};
 
@@ -19,15 +19,15 @@ constexpr db::statement insert_retained_revocations{"rewards.retain_revocations"
 
 constexpr db::statement delete_retained_attempts{"rewards.purge_retained_attempts", R"(
     delete from rewards.retained_attempts
-    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
 constexpr db::statement delete_retained_revocations{"rewards.purge_retained_revocations", R"(
     delete from rewards.retained_revocations
-    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
 constexpr db::statement clear_erased_recipients{"rewards.clear_erased_recipients", R"(
-    update rewards.purchases set erased_user_id = null
-    where erased_user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    update rewards.gift_purchases set erased_user_id = null
+    where erased_user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
 } // namespace
 

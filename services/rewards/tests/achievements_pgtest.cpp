@@ -14,7 +14,7 @@ TEST_CASE_METHOD(school, "achievements follow passed lessons, or watched ones wi
             sql_quoted(who.user_id));
     };
     const auto watch = [&](const student& who, const std::string& videos) {
-        sql("insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at) select " +
+        sql("insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) select " +
             sql_quoted(who.user_id) +
             ", 5, lesson_id, part, '2026-06-15' from catalog.lesson_media where boom_media ~ '" + videos +
             "'");

@@ -107,7 +107,7 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
           ";insert into accounts.user_roles (user_id, role) values (" + s.sql_quoted(admin.user_id) +
           ", 'admin')" + ";insert into accounts.team_members (course_id, user_id, rights) values (5, " +
           s.sql_quoted(member.user_id) + ", '{}')" +
-          ";insert into monitor.rounds (round_id, user_id, course_id) values (gen_random_uuid(), " +
+          ";insert into monitor.canary_runs (round_id, user_id, course_id) values (gen_random_uuid(), " +
           s.sql_quoted(canary.user_id) + ", 5)");
     s.reconcile_design(id);
     CHECK(s.query_number("select count(*) from rewards.certificates") == 0);
@@ -157,14 +157,14 @@ TEST_CASE("enabling a design issues certificates to past graduates, as forecast"
         " missing_steps, passed_before, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
         " from generate_series(1, 150) n, generate_series(61, 63) l");
     s.enable_design_as_staff(s.add_design("is_on = false, courses = '{6}'"), true);
-    CHECK(s.query_number("select date_part('epoch', max(since) - min(since))::int from rewards.due") == 10);
+    CHECK(s.query_number("select date_part('epoch', max(since) - min(since))::int from rewards.issuance_queue") == 10);
     for (const int lesson : {61, 62, 63})
         s.pass_lesson(anna, lesson);
     s.transact([&](db::transaction& tx) { process_issuance_batch(tx, make_signing_context(s.ctx), 1); });
     CHECK(s.notifications_of(anna) == "ready");
 
     // Two workers at once.
-    s.sql("update rewards.due set since = now()");
+    s.sql("update rewards.issuance_queue set since = now()");
     auto other = std::async(std::launch::async, [&] {
         db::session second(s.settings_as("rewards"));
         while (second.transact([&](db::transaction& tx) {
@@ -194,7 +194,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     const auto anna = s.add_student();
     const auto sit = [&](int right) {
         s.sql(
-            "insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
+            "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
             " right_count, is_passed) select gen_random_uuid(), " +
             exam + ", " + s.sql_quoted(anna.user_id) +
             ", '[1,2,3,4]', 70, now(), now(), n, n >= 3 from (values (" + std::to_string(right) + ")) v (n)");
@@ -269,7 +269,7 @@ TEST_CASE(
     s.rename_holder(first, name_editor::holder, "Anna Sidorova");
     CHECK(s.rename_holder(first, name_editor::holder, "Anna Sidorova").version == 2);
     CHECK_THROWS_AS(s.rename_holder(first, name_editor::holder, "Somebody Else"), site::request_error);
-    s.sql("update rewards.designs set title = 'Another title'");
+    s.sql("update rewards.certificate_templates set title = 'Another title'");
     const auto third = s.rename_holder(first, name_editor::staff, "Anna Smirnova");
     CHECK(third.newest->title == "Python from scratch");
     CHECK(third.code == first.code);
@@ -312,7 +312,7 @@ TEST_CASE(
     CHECK(s.verification_result(reissued) == "withdrawn");
     CHECK(s.gateway.get(s.anonymous_visitor(), file).status == 410);
     CHECK(s.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
-    CHECK(s.query_number("select count(*) from rewards.issues where paper ->> 'name' like 'Anna%'") == 0);
+    CHECK(s.query_number("select count(*) from rewards.certificate_versions where paper ->> 'name' like 'Anna%'") == 0);
 }
 
 TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")

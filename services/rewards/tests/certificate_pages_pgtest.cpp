@@ -74,13 +74,13 @@ TEST_CASE_METHOD(school,
     CHECK_THAT(gateway.get(anonymous_visitor(), page).text, Contains("version 2") && !Contains("Petrova"));
     CHECK_THAT(testkit::text_of_pdf(gateway.get(anonymous_visitor(), pdf).text), Contains("Anna Sidorova"));
 
-    sql("update rewards.issues set jws = replace(jws, '.ey', '.eY')");
+    sql("update rewards.certificate_versions set jws = replace(jws, '.ey', '.eY')");
     CHECK_THAT(gateway.get(anonymous_visitor(), page).text,
         Contains("verification failed") && !Contains("is authentic"));
-    sql("update rewards.issues set jws = replace(jws, '.eY', '.ey'),"
+    sql("update rewards.certificate_versions set jws = replace(jws, '.eY', '.ey'),"
         " paper = replace(paper::text, 'scratch', 'Harvard')::jsonb");
     CHECK_THAT(gateway.get(anonymous_visitor(), page).text, Contains("verification failed"));
-    sql("update rewards.issues set paper = replace(paper::text, 'Harvard', 'scratch')::jsonb");
+    sql("update rewards.certificate_versions set paper = replace(paper::text, 'Harvard', 'scratch')::jsonb");
 
     transact([&](db::transaction& tx) {
         revoke_certificate(tx, staff_actor(), clara.user_id, first.certificate_id, "Copied the answers");
@@ -129,7 +129,7 @@ TEST_CASE_METHOD(
     CHECK(in_navigation() == 1);
     CHECK_THAT(list(), Contains("/exams/" + base::to_string(exam)) && !Contains("#course-6"));
 
-    sql("update rewards.designs set exam_id = null");
+    sql("update rewards.certificate_templates set exam_id = null");
     CHECK_THAT(list(), Contains("not on sale") && !Contains("/name"));
     add_paid_order(anna, design_id);
     const auto page = certificate_path(certificate_of(anna).code);
@@ -142,7 +142,7 @@ TEST_CASE_METHOD(
     CHECK(own["certificates"][0]["issued"]["name"] == "Anna Li");
     CHECK(own["certificates"][0]["may_correct_name"] == true);
 
-    sql("update rewards.designs set courses = '{5}', is_sold = false");
+    sql("update rewards.certificate_templates set courses = '{5}', is_sold = false");
     const auto nameless = add_student("", "");
     finish_course(nameless);
     sql("update accounts.users set first_name = 'Vera', last_name = 'Li' where id = " +

@@ -70,7 +70,7 @@ TEST_CASE(
         Contains("за окончание курса"));
     CHECK(s.submit_design_form(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
     CHECK(s.submit_design_form(s.clara, {{"courses-5", "unticked"}}).status == 422);
-    CHECK(s.query_number("select count(*) from rewards.designs") == 0);
+    CHECK(s.query_number("select count(*) from rewards.certificate_templates") == 0);
 
     // Nobody has finished both courses. Dropping one is a change that gives certificates.
     CHECK(s.submit_design_form(s.clara, {{"what", "on"}, {"courses-6", "on"}}).status == 303);

@@ -69,13 +69,13 @@ public:
     // So many seconds pass without a heartbeat.
     void simulate_outage(const std::string& seconds)
     {
-        sql("update rewards.sittings set started_at = started_at - interval '" + seconds +
+        sql("update rewards.exam_attempts set started_at = started_at - interval '" + seconds +
             "', ends_at = ends_at - interval '" + seconds +
             "'; update rewards.exam_clock set beat_at = now() - interval '" + seconds + "'");
     }
     void set_time_left(const std::string& seconds)
     {
-        sql("update rewards.sittings set ends_at = now() + interval '" + seconds +
+        sql("update rewards.exam_attempts set ends_at = now() + interval '" + seconds +
             "'; update rewards.exam_clock set beat_at = now()");
     }
 
@@ -170,16 +170,16 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.start_blocker(anna) == "pause");
     h.refund_order(anna, refunded);
     CHECK(h.start_blocker(anna) == "no_try_left");
-    h.sql("insert into rewards.given_tries select exam_id, user_id, 1 from rewards.sittings");
+    h.sql("insert into rewards.extra_attempts select exam_id, user_id, 1 from rewards.exam_attempts");
     CHECK(h.start_blocker(anna) == "none"); // an attempt from the staff ends the pause
-    h.sql("delete from rewards.given_tries");
+    h.sql("delete from rewards.extra_attempts");
     const auto order = h.add_paid_order(anna, h.exam_id);
-    h.sql("update rewards.sittings set handed_in_at = handed_in_at - interval '1 hour'");
+    h.sql("update rewards.exam_attempts set handed_in_at = handed_in_at - interval '1 hour'");
     h.gateway.post(anna, h.page + "/start", {{"after", ""}}); // the form of the first attempt, sent again
     CHECK(h.start_blocker(anna) == "none");
     const auto second = h.begin_attempt(anna);
     CHECK(
-        h.query_number("select count(*) from rewards.sittings where order_id = " + h.sql_quoted(order)) == 1);
+        h.query_number("select count(*) from rewards.exam_attempts where order_id = " + h.sql_quoted(order)) == 1);
     h.sql("update billing.test_goods set quantity = 4, returned = 1");
     CHECK(h.call_api(anna, "GET", h.page)["tries_left"] == 2);
     h.send_answer(anna, second, 0, "barley");
@@ -190,7 +190,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.query_number("select count(*) from rewards.certificates where state = 'issued'") == 1);
     CHECK(h.start_blocker(anna) == "passed");
 
-    h.sql("update rewards.designs set is_on = false");
+    h.sql("update rewards.certificate_templates set is_on = false");
     CHECK(h.start_blocker(boris) == "hidden");
     auto support = h.add_student();
     support.roles = {"support"};
@@ -199,7 +199,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
         CHECK(h.call_api(h.clara, "POST", h.begin_attempt(h.clara) + "/submit")["is_trial"] == true);
     CHECK(h.page_contains(h.clara, "Word 2"));
     CHECK(h.count_events("exam_finished") == 2);
-    CHECK(h.query_number("select count(*) from rewards.sittings where is_trial") == 1);
+    CHECK(h.query_number("select count(*) from rewards.exam_attempts where is_trial") == 1);
 
     const std::string own = "select count(*) from rewards.v_personal_data where data::text like ";
     CHECK(h.query_number(own + "'%newer%' and data::text not like '%sesame%'") == 1);
@@ -218,7 +218,7 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     std::optional<db::session> gateway(std::in_place, as_gateway);
     const auto attempt = h.begin_attempt(anna);
     const auto given_back = [&] {
-        return h.query_number("select extract(epoch from given_back)::int / 100 from rewards.sittings");
+        return h.query_number("select extract(epoch from given_back)::int / 100 from rewards.exam_attempts");
     };
 
     h.simulate_outage("1000");
@@ -245,7 +245,7 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     h.set_time_left("-6");
     CHECK(h.send_answer(anna, attempt, 1, "sesame", 2)["error"] == "sitting_over");
     h.tick_clock();
-    CHECK(h.query_number("select coalesce(right_count, -1) from rewards.sittings") == 1);
+    CHECK(h.query_number("select coalesce(right_count, -1) from rewards.exam_attempts") == 1);
     CHECK(h.page_contains(anna, "Time ran out"));
 }
 
@@ -295,8 +295,8 @@ TEST_CASE("the home page offers an exam only while it can be taken", "[library]"
     CHECK(offers() == 1);
     h.refund_order(h.anna, order);
     CHECK(offers() == 0);
-    h.sql("insert into rewards.given_tries select exam_id, user_id, 1 from rewards.sittings");
+    h.sql("insert into rewards.extra_attempts select exam_id, user_id, 1 from rewards.exam_attempts");
     CHECK(offers() == 1);
-    h.sql("update rewards.sittings set is_passed = true");
+    h.sql("update rewards.exam_attempts set is_passed = true");
     CHECK(offers() == 0);
 }

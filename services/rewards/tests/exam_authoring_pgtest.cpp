@@ -31,7 +31,7 @@ struct exam_authoring_fixture : tests::school
     // `picks` has the chosen option for each question, and '-' for none. The first option is the correct one.
     void insert_finished_attempt(const site::visitor& who, const std::string& picks, bool is_trial = false)
     {
-        sql("with s as (insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at,"
+        sql("with s as (insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at,"
             " handed_in_at, right_count, is_passed, is_trial) select gen_random_uuid(), '" +
             id + "', " + sql_quoted(who.user_id) +
             ", jsonb_agg(to_jsonb(q) order by position), 70, now(), now(), " +
@@ -91,7 +91,7 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     CHECK(s.call_api("DELETE", other).empty());
     CHECK(s.call_api("DELETE", question)["error"] == "exam_in_use");
     CHECK(s.call_api("DELETE", s.api)["error"] == "exam_in_use");
-    s.sql("update rewards.designs set exam_id = null");
+    s.sql("update rewards.certificate_templates set exam_id = null");
     CHECK(s.call_api("DELETE", s.api).empty());
     for (int n = 0; n <= 20; ++n)
         CHECK(s.call_api("POST", "/v1/exams", {{"course_id", 5}, {"title", "x"}}).contains("error") ==
@@ -144,8 +144,8 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     const auto heir = s.add_student();
     s.transact([&](db::transaction& tx) { merge_accounts(tx, anna.user_id, heir.user_id); });
     CHECK(s.query_number(
-              "select sum((data ->> 'given_tries')::int) from rewards.v_personal_data where user_id = " +
+              "select sum((data ->> 'extra_attempts')::int) from rewards.v_personal_data where user_id = " +
               s.sql_quoted(heir.user_id)) == 2);
     s.transact([&](db::transaction& tx) { delete_account_data(tx, heir.user_id); });
-    CHECK(s.query_number("select count(*) from rewards.given_tries") == 0);
+    CHECK(s.query_number("select count(*) from rewards.extra_attempts") == 0);
 }

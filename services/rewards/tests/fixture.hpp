@@ -117,13 +117,13 @@ public:
     base::uuid add_design(const std::string& changes = "")
     {
         const auto id = base::new_uuid();
-        sql("insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on,"
+        sql("insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on,"
             " since) values (" +
             sql_quoted(id) +
             ", '{5}', 'en', 'Python from scratch', 'finished the course', 'Clara Author', 'Teacher', true,"
             " now() - interval '1 day')");
         if (!changes.empty())
-            sql("update rewards.designs set " + changes + " where design_id = " + sql_quoted(id));
+            sql("update rewards.certificate_templates set " + changes + " where design_id = " + sql_quoted(id));
         return id;
     }
     // A paid order, and its event. Returns the order's id.

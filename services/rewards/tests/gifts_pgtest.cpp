@@ -61,7 +61,7 @@ struct gift_fixture : tests::school
     {
         sql("insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, reason) select purchase_id,"
             " bot, gift_id, stars, '', '" +
-            state + "', '" + code + "' from rewards.purchases where state = 'asked'");
+            state + "', '" + code + "' from rewards.gift_purchases where state = 'asked'");
         run_gift_worker();
     }
     std::int64_t count_rows(const std::string& what)
@@ -109,7 +109,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     s.set_catalog({{"1", 15}, {"2", 50}});
     s.sql("update telegram.gift_lists set balance = 29");
     CHECK_THAT(s.gateway.post(s.clara, "/admin/gifts", form).text, Contains("the bot has 14 ⭐ left"));
-    CHECK(s.count_rows("purchases") == 0);
+    CHECK(s.count_rows("gift_purchases") == 0);
     s.sql("update telegram.gift_lists set balance = 44");
     for (int press = 0; press < 2; ++press)
         CHECK(s.gateway.post(s.clara, "/admin/gifts", form).status == 303);
@@ -126,12 +126,12 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     s.run_gift_worker();
 
     s.sql(
-        "update rewards.designs set courses = '{6}'; update telegram.bots set courses = '{5,6}' where name = 'own'");
+        "update rewards.certificate_templates set courses = '{6}'; update telegram.bots set courses = '{5,6}' where name = 'own'");
     s.run_gift_worker();
     CHECK(s.count_rows("v_today where kind = 'gift_finishers'") ==
           1); // only Vera, also after the design has moved
     s.sql(
-        "update rewards.designs set courses = '{5}'; update telegram.bots set courses = '{5}' where name = 'own'");
+        "update rewards.certificate_templates set courses = '{5}'; update telegram.bots set courses = '{5}' where name = 'own'");
 
     // A second design, a merged account, and leaving and coming back give nothing more.
     const auto second_design = s.add_design();
@@ -145,7 +145,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
 
     // Two instances give to different students at once, and the balance has room for one.
     s.sql(
-        "update telegram.gift_lists set balance = 15; update rewards.designs set is_on = false where design_id = " +
+        "update telegram.gift_lists set balance = 15; update rewards.certificate_templates set is_on = false where design_id = " +
         s.sql_quoted(second_design));
     std::atomic<int> inside = 0, refusals = 0;
     const auto press = [&](const base::uuid& certificate_id) {
@@ -178,7 +178,7 @@ TEST_CASE("a gift counts for the next account of its recipient")
     const auto first = s.add_graduate();
     s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {s.checkbox_name(first), "on"}});
     s.set_pending_purchase_outcomes("done");
-    REQUIRE(s.count_rows("purchases where state = 'done'") == 1);
+    REQUIRE(s.count_rows("gift_purchases where state = 'done'") == 1);
     s.sql(
         "update accounts.users set deleted_at = now(), stepik_user_id = null, telegram_id = null where id = " +
         s.sql_quoted(first.user_id));
@@ -214,7 +214,7 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     for (int n = 0; n < 6; ++n)
         s.add_graduate(n > 0);
     s.run_gift_worker();
-    CHECK(s.count_rows("purchases") == 0);
+    CHECK(s.count_rows("gift_purchases") == 0);
 
     s.sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)"
           " values ('c', 'own', 1, gen_random_uuid(), 90, now())");
@@ -228,11 +228,11 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
           s.sql_quoted(s.clara.user_id));
     for (int pass = 0; pass < 2; ++pass)
         s.run_gift_worker();
-    CHECK(s.count_rows("purchases") == 1); // Clara's own payment is no reserve
+    CHECK(s.count_rows("gift_purchases") == 1); // Clara's own payment is no reserve
     CHECK(s.count_notifications("would like to send you a gift") == 1);
     for (int refusal = 0; refusal < 4; ++refusal)
         s.set_pending_purchase_outcomes("refused", "sold_out");
-    CHECK(s.count_rows("purchases") == 3);
+    CHECK(s.count_rows("gift_purchases") == 3);
     CHECK(s.count_notifications("has stopped%This Telegram gift is sold out.") +
               s.count_notifications("This Telegram gift is sold out.%has stopped") ==
           1);
@@ -241,19 +241,19 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     automatic("2");
     s.run_gift_worker();
     s.set_pending_purchase_outcomes("unknown", "unknown");
-    CHECK(s.count_rows("purchases") == 4);
+    CHECK(s.count_rows("gift_purchases") == 4);
     CHECK(s.count_rows("gift_rules where stopped_by = 'unknown'") == 1);
     automatic("2");
     s.sql("update telegram.bots set courses = '{5,6}' where name = 'own'");
     s.run_gift_worker();
-    CHECK(s.count_rows("purchases") == 4);
+    CHECK(s.count_rows("gift_purchases") == 4);
     CHECK(s.count_rows("gift_rules where stopped_by = 'not_your_stars'") == 1);
 
     // A request that never reaches the bot does not stay in progress, and is not made again.
-    s.sql("delete from telegram.gift_calls; update rewards.purchases set state = 'asked',"
+    s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'asked',"
           " asked_at = now() - interval '49 hours' where state = 'unknown'");
     s.run_gift_worker();
-    CHECK(s.count_rows("purchases where state = 'not_done' and holds_occasion") == 1);
+    CHECK(s.count_rows("gift_purchases where state = 'not_done' and holds_occasion") == 1);
 }
 
 TEST_CASE("a gift counts as new only once: not in the first catalog, after a failed fetch, or when it is "
@@ -277,7 +277,7 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
     const auto rule_id = nlohmann::json::parse(saved.text)["rule_id"].get<std::string>();
     for (int press = 0; press < 2; ++press)
         s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {"rule_id", rule_id}, {"for-4_4_25", "on"}});
-    CHECK(s.count_rows("purchases where channel = '@school' and stars = 25") == 1);
+    CHECK(s.count_rows("gift_purchases where channel = '@school' and stars = 25") == 1);
 
     // Each of telegram-bot's reasons has its own sentence, the same on the page and in the API.
     using namespace events::gift_reason;
@@ -286,7 +286,7 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
              not_in_their_country, never_met, not_in_channel, price_changed, text_refused,
              refused_by_telegram, over_limit, unknown, not_sent})
     {
-        s.sql("update rewards.purchases set state = 'refused', reason = '" + std::string(code) + "'");
+        s.sql("update rewards.gift_purchases set state = 'refused', reason = '" + std::string(code) + "'");
         const auto why = nlohmann::json::parse(
             s.gateway.get(s.clara, "/v1/gifts/purchases").text)["purchases"][0]["reason"];
         const auto message = why["message"].get<std::string>();

@@ -29,7 +29,7 @@ public:
     void insert_finished_attempt(const tests::student& who, bool is_passed, const std::string& at = "now()")
     {
         sql(fmt::format(
-            "insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
+            "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
             " is_passed) select gen_random_uuid(), exam_id, {}, '[]', 50, now(), {}, {} from rewards.exams",
             sql_quoted(who.user_id), at, is_passed));
     }
@@ -92,10 +92,10 @@ void simulate_random_histories(int count)
     expected.pop_back();
     const auto error =
         "select count(*) from (values " + expected +
-        ") e (stepik_user_id, points, month_points) left join rewards.standings s using (stepik_user_id)"
+        ") e (stepik_user_id, points, month_points) left join rewards.leaderboard_entries s using (stepik_user_id)"
         " where (e.points, e.month_points) <> (coalesce(s.points, 0), coalesce(s.month_points, 0))";
     CHECK(s.query_number(error) == 0);
-    s.sql("truncate rewards.standings");
+    s.sql("truncate rewards.leaderboard_entries");
     CHECK(s.query_number(error) > count / 2);
     s.refresh_scores();
     CHECK(s.query_number(error) == 0);
@@ -157,7 +157,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
         delete_leaderboard_data(tx, all[13].user_id);
     });
     CHECK(s.ranks_of(all[0])[0]["is_hidden"] == true);
-    CHECK(s.query_number("select count(*) from rewards.places_personal_data where user_id = " +
+    CHECK(s.query_number("select count(*) from rewards.leaderboard_personal_data where user_id = " +
                          s.sql_quoted(all[13].user_id)) == 0);
 
     // Passes that the course's first sync found belong to no month. A lesson that goes finishes its module.
@@ -171,7 +171,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
     CHECK(mine["medals"] == nlohmann::json{"Module 1"});
 
     CHECK(s.gateway.call(s.clara, "PUT", "/v1/leaderboards/5", R"({"is_on": false})").status == 200);
-    CHECK(s.query_number("select count(*) from rewards.standings") == 0);
+    CHECK(s.query_number("select count(*) from rewards.leaderboard_entries") == 0);
 }
 
 TEST_CASE("points that follow duplicate and shuffled events equal a recount", "[places]")

@@ -27,9 +27,9 @@ struct live_stream : testkit::database
 // Anna watches on her phone, with the token "old". `changes` is SQL.
 std::string insert_viewing_sql(const std::string& changes = "ended = null")
 {
-    return "insert into stage.viewings (token_hash, show_id, user_id, session_id, device, recording_days)"
+    return "insert into stage.viewing_sessions (token_hash, show_id, user_id, session_id, device, recording_days)"
            " values ('old', md5('show')::uuid, md5('anna')::uuid, md5('phone')::uuid, 'phone', 7);"
-           "update stage.viewings set " +
+           "update stage.viewing_sessions set " +
            changes + ";";
 }
 
@@ -71,7 +71,7 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
     const std::string no_recording = "update tickets.test_rights set recording_days = 0";
 
     testkit::check_sql_cases(stream, "stage",
-        "select encode(token_hash, 'escape'), ended from stage.viewings order by 1",
+        "select encode(token_hash, 'escape'), ended from stage.viewing_sessions order by 1",
         {
             {"a first device", "", on_laptop, "(watch,)", "(new,)"},
             {"no ticket", no_ticket, on_laptop, "(no_ticket,)", ""},
@@ -107,7 +107,7 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
             {"above the rate limit", tokens(60, "9 min"), on_laptop, "(too_often,)", "(60)"},
             {"a new period", tokens(60, "10 min"), on_laptop, "(watch,)", "(1)"},
         });
-    testkit::check_sql_cases(stream, "stage", "select is_loose from stage.viewings",
+    testkit::check_sql_cases(stream, "stage", "select is_loose from stage.viewing_sessions",
         {
             {"a renewal soon after a refusal", insert_viewing_sql("refused_at = " + time_ago_sql("14 s")),
                 renew, "(watch,)", "(t)"},
@@ -158,7 +158,7 @@ TEST_CASE("authorize_edge_requests authorises requests and counts the seconds wa
                 "(9999999999999)", "(over)"},
         });
     const auto paused = insert_viewing_sql() + end_stream_sql("2 hours") + recording +
-                        ";update stage.viewings set seen_at = ";
+                        ";update stage.viewing_sessions set seen_at = ";
     testkit::check_sql_cases(stream, "stage", "select count(*) from stage.replays",
         {
             {"a recording", insert_viewing_sql() + end_stream_sql("167 hours"), recording, "(t)", "(1)"},
@@ -174,7 +174,7 @@ TEST_CASE("devices that play at the same time use a ticket each", "[gate]")
 {
     live_stream stream;
     const auto other = [](const std::string& session, const std::string& played_ago) {
-        return "insert into stage.viewings (token_hash, show_id, user_id, session_id, played_at) values"
+        return "insert into stage.viewing_sessions (token_hash, show_id, user_id, session_id, played_at) values"
                " (gen_random_uuid()::text::bytea, md5('show')::uuid, md5('anna')::uuid, md5('" +
                session + "')::uuid, " + time_ago_sql(played_ago) + ");";
     };
@@ -194,7 +194,7 @@ TEST_CASE("devices that play at the same time use a ticket each", "[gate]")
             {"two devices are allowed per ticket", insert_viewing_sql("devices_per_ticket = 2") + laptop,
                 play, "(t)", "(1)"},
             {"the second device has left",
-                phone + laptop + play + "; delete from stage.viewings where token_hash <> 'old'", play, "(t)",
+                phone + laptop + play + "; delete from stage.viewing_sessions where token_hash <> 'old'", play, "(t)",
                 "(2)"},
             {"a recording", phone + laptop + end_stream_sql("1 h"), edge_request_sql("recording"), "(t)",
                 "(2)"},
@@ -209,7 +209,7 @@ TEST_CASE("authorize_edge_requests binds a token to its first client", "[gate]")
     const auto by_ipv6 = edge_request_sql("picture", "2001:db8::/64");
 
     // A rejection is recorded only where a loose token would have avoided it.
-    testkit::check_sql_cases(stream, "stage", "select refused_at is not null from stage.viewings",
+    testkit::check_sql_cases(stream, "stage", "select refused_at is not null from stage.viewing_sessions",
         {
             {"another address", strict, edge_request_sql("picture", "192.0.2.2"), "", "(f)"},
             {"another program", strict, edge_request_sql("picture", "192.0.2.1", "VLC"), "", "(f)"},
@@ -227,13 +227,13 @@ TEST_CASE("end_invalid_viewings changes a whole audience in linear time", "[gate
 {
     live_stream stream;
     const std::string audience =
-        "insert into stage.viewings (token_hash, show_id, user_id)"
+        "insert into stage.viewing_sessions (token_hash, show_id, user_id)"
         " select n::text::bytea, md5('show')::uuid, md5(n::text)::uuid from generate_series(1, 2000) n;"
-        "insert into tickets.test_rights select show_id, user_id, 'ticket', 7 from stage.viewings";
+        "insert into tickets.test_rights select show_id, user_id, 'ticket', 7 from stage.viewing_sessions";
 
     testkit::check_sql_cases(stream, "stage",
         "select count(*), pg_stat_get_xact_numscans('stage.viewings_pkey'::regclass) < 10000"
-        " from stage.viewings where recording_days = 7 and ended is null",
+        " from stage.viewing_sessions where recording_days = 7 and ended is null",
         {{"the author has added a recording", audience,
             "select count(*) from stage.end_invalid_viewings(md5('show')::uuid, 1)", "(1)", "(2000,t)"}});
 }

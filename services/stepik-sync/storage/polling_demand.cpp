@@ -55,7 +55,7 @@ constexpr db::statement select_student_demand{"learning.student_demand", R"(
         where r.course_id = c.course_id and r.results_changed_at > now() - $4::int * interval '1 second'
         union all
         select * from readable r where r.course_id = c.course_id and not r.is_active
-          and r.stepik_user_id = any (array(select stepik_user_id from accounts.v_lookers))) w
+          and r.stepik_user_id = any (array(select stepik_user_id from accounts.v_online_students))) w
       where c.progress_source = 'grade_book' or exists (select from tokens k where k.stepik_user_id = w.stepik_user_id)
       union all
       select i.*, false, row_number() over (order by read_ago / poll_backoff desc) from (

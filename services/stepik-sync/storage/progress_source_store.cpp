@@ -34,7 +34,7 @@ constexpr db::statement enqueue_connected{"learning.list_connected", R"(
 // No sweep finds a person who enrols after connecting, so those who have our pages open skip their backoff.
 constexpr db::statement expedite_lookups{"learning.expedite_lookups", R"(
     update lookups set due_at = now() where course_id = $1::bigint and due_at > now()
-      and stepik_user_id in (select stepik_user_id from accounts.v_lookers))"};
+      and stepik_user_id in (select stepik_user_id from accounts.v_online_students))"};
 
 } // namespace
 

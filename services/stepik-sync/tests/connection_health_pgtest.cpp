@@ -206,9 +206,9 @@ TEST_CASE_METHOD(health_world, "a new course has no problem until its first eval
 {
     sql("delete from course_health; insert into courses (course_id) values (77)");
     CHECK(query_value("select problems from v_course_health where course_id = 77") == "{}");
-    CHECK(query_value("select count(*) from v_faults where course_id = 77") == "0");
+    CHECK(query_value("select count(*) from v_problems where course_id = 77") == "0");
     sql("update courses set first_seen_at = now() - interval '4 minutes'");
-    CHECK(query_value("select kind from v_faults where course_id = 77") == "sweeps_late");
+    CHECK(query_value("select kind from v_problems where course_id = 77") == "sweeps_late");
 }
 
 TEST_CASE_METHOD(health_world, "an unknown course")

@@ -192,7 +192,7 @@ TEST_CASE_METHOD(free_course, "failed refreshes keep the token, and become a cou
         sql("update student_tokens set refresh_claimed_until = now()");
     }
     run_full_sweep();
-    CHECK_THAT(query_value("select reasons from v_faults"), Catch::Contains("STEPIK_LOGIN_CLIENT_SECRET"));
+    CHECK_THAT(query_value("select reasons from v_problems"), Catch::Contains("STEPIK_LOGIN_CLIENT_SECRET"));
     CHECK_FALSE(poll_student());
     run_full_sweep();
     CHECK(problem_names().empty());

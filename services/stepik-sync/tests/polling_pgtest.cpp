@@ -109,7 +109,7 @@ TEST_CASE_METHOD(polling_world, "a student with an open page is read between the
 {
     backdate_students("10 seconds");
     CHECK(planned_students().empty());
-    sql("insert into accounts.lookers values ('gateway', '{900000101}', now() + interval '1 hour')");
+    sql("insert into accounts.online_students values ('gateway', '{900000101}', now() + interval '1 hour')");
     CHECK(planned_students() == student_ids{ann});
     const std::string obstacle = GENERATE("update call_budgets set paused_until = now() + interval '1 hour'",
         "update catalog.courses set state = 'paused'", "update enrolments set left_at = now()");

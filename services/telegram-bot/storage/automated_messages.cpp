@@ -12,18 +12,18 @@ BOOST_DESCRIBE_STRUCT(automated_message, (), (course_id, is_on, subject, text, i
 namespace {
 
 constexpr db::statement select_automatic{"telegram.select_automatic", R"(
-    select course_id, is_on, subject, body as text, is_offer, changed_by from telegram.automatic_letters
+    select course_id, is_on, subject, body as text, is_offer, changed_by from telegram.automated_messages
     where course_id = $1 and audience = $2)"};
 
 constexpr db::statement upsert_automatic{"telegram.upsert_automatic", R"(
-    insert into telegram.automatic_letters (course_id, audience, is_on, subject, body, is_offer, changed_by)
+    insert into telegram.automated_messages (course_id, audience, is_on, subject, body, is_offer, changed_by)
     values ($1, $2, $3, $4, $5, $6, $7)
     on conflict (course_id, audience) do update
     set is_on = $3, subject = $4, body = $5, is_offer = $6, changed_by = $7, checked_at = '-infinity')"};
 
 constexpr db::statement take_due_automatic{"telegram.take_due_automatic", R"(
-    update telegram.automatic_letters set checked_at = now() where (course_id, audience) = (
-      select course_id, audience from telegram.automatic_letters
+    update telegram.automated_messages set checked_at = now() where (course_id, audience) = (
+      select course_id, audience from telegram.automated_messages
       where is_on and checked_at < now() - interval '10 minutes' order by checked_at limit 1 for update skip locked)
     returning course_id, audience, is_on, subject, body as text, is_offer, changed_by)"};
 

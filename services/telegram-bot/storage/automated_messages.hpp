@@ -1,4 +1,4 @@
-// telegram.automatic_letters: for each course and trigger, whether a message goes out by itself, and its content.
+// telegram.automated_messages: for each course and trigger, whether a message goes out by itself, and its content.
 #pragma once
 
 #include "domain/broadcast_audience_and_pacing.hpp"

@@ -46,7 +46,7 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     from accounts.v_readers r join accounts.v_notice_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
     left join accounts.v_user_enrolments e on e.user_id = $1 and e.course_id = c.course_id
-    left join accounts.v_people_in_need p on p.need in ('stuck', 'away') and p.course_id = c.course_id
+    left join accounts.v_at_risk_students p on p.need in ('stuck', 'away') and p.course_id = c.course_id
       and p.stepik_user_id = e.stepik_user_id
     cross join lateral (select e.stepik_user_id is not null
         or exists (select from accounts.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
@@ -75,7 +75,7 @@ constexpr int recipients_per_insert = 10'000;
 constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
     with given as (select * from unnest($3::uuid[], $4::bigint[], $5::bigint[], $6::boolean[], $7::text[], $8::text[])
         with ordinality as g (user_id, course_id, chat_id, is_stranger, outcome, occasion, nth)),
-      told as (insert into telegram.told_occasions select user_id, course_id, occasion from given
+      told as (insert into telegram.automated_message_deliveries select user_id, course_id, occasion from given
         where outcome = '' and occasion <> '' on conflict do nothing)
     insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, course_id, is_stranger, outcome)
     select $1::uuid, $2::int + nth, chat_id, user_id, course_id, is_stranger, nullif(outcome, '') from given)"};
@@ -98,7 +98,7 @@ constexpr db::statement update_routes{"telegram.route_recipients", R"(
       from found f where r.broadcast_id = $1 and r.place = any ($2::bigint[]::int[]) and r.place = f.place
       returning r.place, r.chat_id, r.letter_id),
     tokens as (
-      insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)
+      insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)
       select user_id, 'letters/' || course_id, course_id, array(select 'user/' || a.user_id from accounts.v_roles a
           where a.role = 'author' and a.course_id = f.course_id order by 1) || ('course/' || course_id), false, false
       from found f where bot is not null
@@ -117,7 +117,7 @@ constexpr db::statement update_routes{"telegram.route_recipients", R"(
 constexpr db::statement withdraw_unwanted{"telegram.withdraw_unwanted", R"(
     with doubtful as materialized (select r.* from telegram.broadcast_recipients r
       where r.broadcast_id = $1 and r.outcome is null and r.bot <> '' and r.user_id in (
-        select user_id from accounts.v_refused_senders
+        select user_id from accounts.v_blocked_senders
         union all select user_id from accounts.v_notice_settings where 'news' = any (muted_topics))),
     dropped as (update telegram.messages m set state = 'dropped', done_at = now()
       from doubtful d cross join lateral telegram.delivery_route(d.user_id, d.course_id, $2, false, $3, true) w
@@ -132,7 +132,7 @@ constexpr db::statement select_headers{"telegram.select_headers", R"(
     from telegram.broadcast_recipients r join telegram.broadcasts b using (broadcast_id)
     cross join lateral (select coalesce(r.course_id, b.course_id) as id) course
     join accounts.v_notice_settings n on n.user_id = $1
-    join telegram.unasked_notices u on u.user_id = $1 and u.fact = 'letters/' || course.id
+    join telegram.unsolicited_notifications u on u.user_id = $1 and u.fact = 'letters/' || course.id
     cross join lateral telegram.delivery_route($1, course.id, b.written_by, b.is_offer, '{}', true) w
     cross join lateral telegram.personalization_data($1, course.id, b.written_by) f
     where r.user_id = $1 and r.letter_id = $2 and w.bot is not null)"};
@@ -146,9 +146,9 @@ constexpr db::statement select_outcomes{"telegram.outcomes_of_broadcast", R"(
 constexpr db::statement move_recipient{"telegram.join_readers", R"(
     with letters as (update telegram.broadcast_recipients set user_id = $2 where user_id = $1 and outcome is not null),
       own as (update telegram.broadcasts set student = $2 where student = $1),
-      links as (update telegram.unasked_notices set user_id = $2, fact = fact || '/' || $1::uuid
+      links as (update telegram.unsolicited_notifications set user_id = $2, fact = fact || '/' || $1::uuid
         where user_id = $1 and fact like 'letters/%')
-    insert into telegram.told_occasions select $2::uuid, course_id, occasion from telegram.told_occasions
+    insert into telegram.automated_message_deliveries select $2::uuid, course_id, occasion from telegram.automated_message_deliveries
     where user_id = $1 on conflict do nothing)"};
 
 // A recipient's row stays without the person, so that the broadcast's counts add up.
@@ -157,9 +157,9 @@ constexpr db::statement delete_recipient{"telegram.delete_recipient", R"(
         where user_id = $1),
       own as (update telegram.broadcasts set student = '00000000-0000-0000-0000-000000000000', subject = '', body = ''
         where student = $1),
-      links as (delete from telegram.unasked_notices where user_id = $1),
+      links as (delete from telegram.unsolicited_notifications where user_id = $1),
       queued as (delete from telegram.mail_queue where user_id = $1)
-    delete from telegram.told_occasions where user_id = $1)"};
+    delete from telegram.automated_message_deliveries where user_id = $1)"};
 
 // Runs a statement whose parameters are those of telegram.resolve_recipients.
 pqxx::result exec_recipient_query(

@@ -26,7 +26,7 @@ constexpr db::statement call_record_bot_membership{"telegram.record_bot_membersh
 
 constexpr db::statement select_channel_change{"telegram.channel_news", R"(
     select s.user_id, c.channel_id, c.course_id, coalesce(h.title, '') as course_title
-    from channels c left join catalog.v_course_heads h using (course_id), accounts.v_students s
+    from channels c left join catalog.v_course_titles h using (course_id), accounts.v_students s
     where c.chat_id = $1 and s.telegram_id = $2)"};
 
 constexpr db::statement update_channel_names{"telegram.describe_channel", R"(
@@ -46,7 +46,7 @@ constexpr db::statement update_checked_rights{"telegram.finish_channel_check", R
 
 constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels", R"(
     with adders as (update channels set added_by = null where course_id is not null
-        and added_by in (select telegram_id from accounts.v_left_chats l where l.left_at >= coalesce(admin_since, created_at)))
+        and added_by in (select telegram_id from accounts.v_unlinked_chats l where l.left_at >= coalesce(admin_since, created_at)))
     delete from channels where course_id is null and checked_at < now() - interval '30 days')",
     db::plan_each_call};
 

@@ -12,8 +12,8 @@ constexpr int accounts_per_page = 500;
 
 constexpr db::statement select_expiring{"telegram.courses_that_close",
     R"(
-    select exists (select from catalog.v_access_ends where access_until between now() and now() + interval '7 days')
-      or exists (select from accounts.v_student_ends where access_until between now() and now() + interval '7 days') as any)"};
+    select exists (select from catalog.v_access_expiries where access_until between now() and now() + interval '7 days')
+      or exists (select from accounts.v_student_expiries where access_until between now() and now() + interval '7 days') as any)"};
 
 constexpr db::statement select_page{"telegram.select_page", R"(
     select max(user_id::text) as last, count(*)::int as n from (select user_id from accounts.v_students
@@ -25,17 +25,17 @@ constexpr db::statement select_page{"telegram.select_page", R"(
 constexpr db::statement select_unnotified{"telegram.untold_closings", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
       first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notice_id
-    from (select e.course_id, e.access_until, s.user_id, false as is_own from catalog.v_access_ends e, accounts.v_students s
-      union all select o.course_id, o.access_until, o.user_id, true from accounts.v_student_ends o where not exists (
-        select from catalog.v_access_ends e where e.course_id = o.course_id and e.access_until <= o.access_until)) ends
-    join catalog.v_course_heads c on c.course_id = ends.course_id
+    from (select e.course_id, e.access_until, s.user_id, false as is_own from catalog.v_access_expiries e, accounts.v_students s
+      union all select o.course_id, o.access_until, o.user_id, true from accounts.v_student_expiries o where not exists (
+        select from catalog.v_access_expiries e where e.course_id = o.course_id and e.access_until <= o.access_until)) ends
+    join catalog.v_course_titles c on c.course_id = ends.course_id
     join accounts.v_students s on s.user_id = ends.user_id and ($1::uuid is null or ends.user_id > $1) and ends.user_id <= $2
-    left join accounts.v_student_ends own on own.user_id = s.user_id and own.course_id = c.course_id
+    left join accounts.v_student_expiries own on own.user_id = s.user_id and own.course_id = c.course_id
     cross join lateral (select md5(concat_ws('/', 'closing', s.user_id, c.course_id, date_part('epoch', ends.access_until)))::uuid as by_bot,
         md5(concat_ws('/', 'closing by mail', s.user_id, c.course_id, date_part('epoch', ends.access_until)))::uuid as by_mail) ids
-    left join telegram.notices first on first.notice_id = ids.by_bot
+    left join telegram.notifications first on first.notice_id = ids.by_bot
     where ends.access_until between now() and now() + interval '7 days' and coalesce(first.state = 'failed', true)
-      and not exists (select from telegram.notices n where n.notice_id = ids.by_mail)
+      and not exists (select from telegram.notifications n where n.notice_id = ids.by_mail)
       and exists (select from access.v_grants g
         where g.user_id = s.user_id and g.course_id = c.course_id and g.state = 'confirmed'
           and case when ends.is_own or own.access_until < ends.access_until then ends.is_own <> exists (
@@ -48,7 +48,7 @@ constexpr db::statement select_unnotified{"telegram.untold_closings", R"(
     order by s.user_id, c.course_id)"};
 
 constexpr db::statement insert_unreachable{"telegram.insert_unreachable", R"(
-    insert into telegram.notices (notice_id, user_id, channel, state, problem)
+    insert into telegram.notifications (notice_id, user_id, channel, state, problem)
     values ($1, $2, 'email', 'failed', 'student is unreachable') on conflict do nothing)"};
 
 } // namespace

@@ -17,8 +17,8 @@ constexpr db::statement select_own_channels{"telegram.own_channels", R"(
       coalesce('https://t.me/' || c.username, case when c.can_invite then d.invite_link end) as link
     from (select channel_id, nullif(max(coalesce(until, 'infinity')), 'infinity') as until, bool_and(why = 'staff') as is_staff
       from telegram.channel_rights() where user_id = $1 group by channel_id) r
-    join channels c using (channel_id) left join channel_doors d using (channel_id)
-    left join catalog.v_course_heads h using (course_id)
+    join channels c using (channel_id) left join channel_invite_links d using (channel_id)
+    left join catalog.v_course_titles h using (course_id)
     left join unnest((select range_agg(tstzrange(b.since, b.until)) from accounts.v_bought_goods b
       where b.user_id = $1 and b.item_id = c.channel_id and b.returned < b.quantity
         and coalesce(b.until > b.since, true))) paid on paid @> r.until
@@ -27,16 +27,16 @@ constexpr db::statement select_own_channels{"telegram.own_channels", R"(
     where c.username is null or not r.is_staff order by c.title, c.channel_id limit 200)"};
 
 constexpr db::statement update_link_checks{"telegram.update_link_checks", R"(
-    update channel_doors set link_due_at = now() where channel_id in (
-      select channel_id from channel_doors join channel_holders using (channel_id)
+    update channel_invite_links set link_due_at = now() where channel_id in (
+      select channel_id from channel_invite_links join channel_entitlements using (channel_id)
       where user_id = $1 and link_checked_at < now() - interval '30 seconds' and link_due_at > now() + interval '15 seconds'
-      for no key update of channel_doors skip locked))"};
+      for no key update of channel_invite_links skip locked))"};
 
 // Telegram's count includes the bot.
 constexpr db::statement select_member_counts{"telegram.count_members", R"(
     select c.title, c.course_id, n.*,
       case when d.member_count is not null then greatest(d.member_count - 1 - n.inside, 0) end as unknown
-    from channels c left join channel_doors d using (channel_id), lateral (
+    from channels c left join channel_invite_links d using (channel_id), lateral (
       select count(*) filter (where status in ('inside', 'manager'))::int as inside, count(asked_at)::int as asking,
         count(*) filter (where is_held and is_managed and status = 'inside')::int as held
       from channel_members where channel_id = c.channel_id) n

@@ -17,7 +17,7 @@ constexpr db::statement upsert_join_request{"telegram.upsert_join_request", R"(
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, asked_at,
         by_our_link, due_at)
     select c.channel_id, $3, btrim($4), $5, $6, 'left', clock_timestamp(), coalesce(d.invite_link = $7, false), now()
-    from channels c left join channel_doors d using (channel_id)
+    from channels c left join channel_invite_links d using (channel_id)
     where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.held_rights is null
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set name = excluded.name, username = excluded.username,
@@ -75,7 +75,7 @@ constexpr db::statement select_member_details{"telegram.member_news", R"(
 
 constexpr db::statement delete_retained_bans{"telegram.delete_retained_bans", R"(
     delete from telegram.retained_bans
-    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
 } // namespace
 

@@ -1,4 +1,4 @@
-// telegram.wanted_notices: notifications that other daemons request, from their event until the notification is sent.
+// telegram.notification_requests: notifications that other daemons request, from their event until the notification is sent.
 //
 // They are sent when the subscriber is due (notifications.hpp); the subscriber's row lock also protects these rows.
 #pragma once

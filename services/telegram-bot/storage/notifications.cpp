@@ -19,20 +19,20 @@ using db::get;
 using db::get_optional;
 
 constexpr db::statement upsert_subscriber{"telegram.name_listener", R"(
-    insert into telegram.listeners as l (user_id, is_urgent, due_at)
+    insert into telegram.notification_recipients as l (user_id, is_urgent, due_at)
     values ($1, $2, now() + $3::bigint * interval '1 millisecond')
     on conflict (user_id) do update set due_at = least(l.due_at, excluded.due_at),
       is_urgent = l.is_urgent or excluded.is_urgent)"};
 
 constexpr db::statement upsert_unlock{"telegram.upsert_unlock", R"(
-    insert into telegram.openings as o (user_id, course_id, lesson_id, is_backfill, confirmed_at)
+    insert into telegram.unlocked_lessons as o (user_id, course_id, lesson_id, is_backfill, confirmed_at)
     values ($1, $2, $3, $4, $5) on conflict (user_id, course_id, lesson_id) do update
     set confirmed_at = greatest(o.confirmed_at, excluded.confirmed_at),
       is_backfill = o.is_backfill and excluded.is_backfill
     where o.notice_id is null and o.dropped is null)"};
 
 constexpr db::statement lock_due_subscriber{"telegram.lock_due_subscriber",
-    "select user_id, told_at, now() as now from telegram.listeners where due_at <= now()"
+    "select user_id, told_at, now() as now from telegram.notification_recipients where due_at <= now()"
     " order by is_urgent desc, due_at limit 1 for update skip locked"};
 
 constexpr db::statement select_settings{"telegram.select_settings", R"(
@@ -45,43 +45,43 @@ constexpr db::statement select_settings{"telegram.select_settings", R"(
 constexpr db::statement select_next_due{"telegram.next_listener",
     // greatest() ignores NULL, so the query must return no row when there is no subscriber
     "select greatest(0, date_part('epoch', due_at - now()) * 1000000)::bigint as microseconds"
-    " from telegram.listeners where due_at is not null order by due_at limit 1"};
+    " from telegram.notification_recipients where due_at is not null order by due_at limit 1"};
 
 constexpr db::statement select_waiting{"telegram.waiting_openings", R"(
     select course_id, lesson_id, is_backfill, known_at, tried_telegram,
-      is_backfill and exists (select from telegram.openings told where told.user_id = o.user_id
+      is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
         and told.course_id = o.course_id and told.is_backfill and told.notice_id is not null) as is_summed_up
-    from telegram.openings o where user_id = $1 and notice_id is null and dropped is null
+    from telegram.unlocked_lessons o where user_id = $1 and notice_id is null and dropped is null
     order by course_id, lesson_id)"};
 
 constexpr db::statement update_dropped{"telegram.drop_opening",
-    "update telegram.openings set dropped = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
+    "update telegram.unlocked_lessons set dropped = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
 
 constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
-    update telegram.listeners set due_at = $2, is_urgent = $3, told_at = case when $4 then now() else told_at
+    update telegram.notification_recipients set due_at = $2, is_urgent = $3, told_at = case when $4 then now() else told_at
       end where user_id = $1)"};
 
 constexpr db::statement select_bots{"telegram.bots_that_reach",
     "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and gone_at is null"};
 
 constexpr db::statement insert_notification{"telegram.insert_notification", R"(
-    insert into telegram.notices (notice_id, user_id, channel, bot, is_urgent, until)
+    insert into telegram.notifications (notice_id, user_id, channel, bot, is_urgent, until)
     values ($1, $2, case when $3 = '' then 'email' else 'telegram' end, nullif($3, ''), $4, $5)
     on conflict do nothing)"};
 
 constexpr db::statement update_notified_unlocks{"telegram.update_notified_unlocks", R"(
-    update telegram.openings o set notice_id = $1
+    update telegram.unlocked_lessons o set notice_id = $1
     from unnest($3::bigint[], $4::bigint[]) as t (course_id, lesson_id)
     where o.user_id = $2 and o.course_id = t.course_id and o.lesson_id = t.lesson_id)"};
 
 constexpr db::statement update_settled{"telegram.update_settled", R"(
     with done as (
-      select n.notice_id, m.state, m.done_at, m.unsure_at, m.failure from telegram.notices n
+      select n.notice_id, m.state, m.done_at, m.unsure_at, m.failure from telegram.notifications n
       left join telegram.messages m on m.bot = n.bot and m.key = 'notice/' || n.notice_id
       where n.channel = 'telegram' and n.state = 'waiting'
         and (m.state is null or m.state not in ('waiting', 'sending'))
       order by n.notice_id limit 500 for update of n skip locked)
-    update telegram.notices n set problem = done.failure,
+    update telegram.notifications n set problem = done.failure,
       unsure_at = coalesce(done.unsure_at, case when done.state = 'unsure' then now() end),
       state = case when done.state = 'sent' then 'told' else 'failed' end,
       told_at = case when done.state = 'sent' then coalesce(done.done_at, now()) end
@@ -89,13 +89,13 @@ constexpr db::statement update_settled{"telegram.update_settled", R"(
     returning n.notice_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as chat_is_gone)"};
 
 constexpr db::statement wake_subscribers{"telegram.wake_listeners",
-    "update telegram.listeners set due_at = now(), told_at = null, is_urgent = true"
+    "update telegram.notification_recipients set due_at = now(), told_at = null, is_urgent = true"
     " where user_id = any($1::uuid[])"};
 
 // $2: the notifications that Telegram rejected although the chat exists. A gone chat is marked as such, and another
 // bot may still reach the person.
 constexpr db::statement update_undelivered{"telegram.tell_again",
-    "update telegram.openings set notice_id = null,"
+    "update telegram.unlocked_lessons set notice_id = null,"
     "   tried_telegram = tried_telegram or notice_id = any($2::uuid[]) where notice_id = any($1::uuid[])"};
 
 constexpr db::statement select_delivered{"telegram.select_delivered", R"(
@@ -103,21 +103,21 @@ constexpr db::statement select_delivered{"telegram.select_delivered", R"(
       array_agg(o.lesson_id order by o.lesson_id) as lesson_ids,
       array_agg((date_part('epoch', n.told_at - o.confirmed_at) * 1000000)::bigint)
       filter (where not o.is_backfill) as delays
-    from telegram.notices n join telegram.openings o using (notice_id) where n.notice_id = any($1::uuid[])
+    from telegram.notifications n join telegram.unlocked_lessons o using (notice_id) where n.notice_id = any($1::uuid[])
     group by n.notice_id, o.course_id order by n.told_at, o.course_id)"};
 
 constexpr db::statement select_address{"telegram.address_for", R"(
-    select email from telegram.notices n join accounts.v_notice_settings s using (user_id)
+    select email from telegram.notifications n join accounts.v_notice_settings s using (user_id)
     where notice_id = $1 and (s.by_email or n.is_urgent) and email <> '')"};
 
 constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"(
-    update telegram.notices set state = $2, told_at = case when $2 = 'told' then now() end,
+    update telegram.notifications set state = $2, told_at = case when $2 = 'told' then now() end,
       problem = (select nullif(problem, '') from telegram.mail_queue where letter_id = notice_id)
     where notice_id = $1 and state = 'waiting')"};
 
 constexpr db::statement count_waiting{"telegram.count_waiting",
-    "select (select count(*) from telegram.openings where notice_id is null and dropped is null) as openings,"
-    " (select count(*) from telegram.notices where state in ('waiting', 'sending')) as notices"};
+    "select (select count(*) from telegram.unlocked_lessons where notice_id is null and dropped is null) as openings,"
+    " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notices"};
 
 // Publishes notification_sent for these notifications, in the transaction that marks them as delivered.
 std::vector<notification_delays> publish_sent_events(
@@ -148,10 +148,10 @@ std::vector<notification_delays> publish_sent_events(
 } // namespace
 
 const db::due_condition subscriber_is_scheduled{
-    std::chrono::seconds(2), "(select min(due_at) from telegram.listeners) <= now() + interval '2 seconds'"};
+    std::chrono::seconds(2), "(select min(due_at) from telegram.notification_recipients) <= now() + interval '2 seconds'"};
 
 const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
-    "exists (select from telegram.notices where channel = 'telegram' and state = 'waiting')"};
+    "exists (select from telegram.notifications where channel = 'telegram' and state = 'waiting')"};
 
 void record_unlock(db::transaction& tx, const new_unlock& o)
 {

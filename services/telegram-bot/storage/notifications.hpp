@@ -1,4 +1,4 @@
-// Unlocked lessons and the notifications about them: telegram.openings, telegram.listeners and telegram.notices.
+// Unlocked lessons and the notifications about them: telegram.unlocked_lessons, telegram.notification_recipients and telegram.notifications.
 //
 // Locks are taken in this order: a notification, then the subscriber, then the subscriber's unlocks.
 #pragma once
@@ -22,7 +22,7 @@
 namespace coursegate::telegram_bot {
 
 // pool::on_commit topic: a subscriber may be due.
-inline constexpr const char* unlocks_topic = "telegram.openings";
+inline constexpr const char* unlocks_topic = "telegram.unlocked_lessons";
 
 // ---- Unlocks ----
 

@@ -11,12 +11,12 @@ BOOST_DESCRIBE_STRUCT(sync_status_message, (), (chat_id, message_id, user_id, le
 namespace {
 
 constexpr db::statement delete_old{"checks.delete_old",
-    "delete from checks where request_id in (select request_id from checks"
+    "delete from progress_checks where request_id in (select request_id from progress_checks"
     "  where noted_at < now() - interval '2 days' for update skip locked)"};
 
 // Updates an existing row too, to lock it: a response that arrives at this moment waits for this transaction.
 constexpr db::statement insert_asked{"checks.insert_asked", R"(
-    insert into checks (request_id, course_id) values ($1, $2)
+    insert into progress_checks (request_id, course_id) values ($1, $2)
     on conflict (request_id) do update set course_id = excluded.course_id
     returning outcome, newly_passed)"};
 
@@ -30,13 +30,13 @@ constexpr db::statement lock_messages{"checks.lock_messages", R"(
     order by bot, key, request_id for update)"};
 
 constexpr db::statement upsert_result{"checks.upsert_answer", R"(
-    insert into checks (request_id, course_id, outcome, newly_passed) values ($1, $2, $3, $4)
+    insert into progress_checks (request_id, course_id, outcome, newly_passed) values ($1, $2, $3, $4)
     on conflict (request_id) do update set outcome = excluded.outcome, newly_passed = excluded.newly_passed)"};
 
 constexpr db::statement select_messages{"checks.select_messages", R"(
     select m.bot, m.key, m.chat_id, coalesce(m.message_id, 0) as message_id, m.user_id,
       coalesce(m.lesson_id, 0) as lesson_id, c.request_id, c.course_id, c.outcome, c.newly_passed
-    from check_messages m join check_messages o using (bot, key) join checks c on c.request_id = o.request_id
+    from check_messages m join check_messages o using (bot, key) join progress_checks c on c.request_id = o.request_id
     where m.request_id = $1 order by m.bot, m.key, c.course_id)"};
 
 // A lesson counts as newly passed if its pass was seen while the check ran.
@@ -44,7 +44,7 @@ constexpr db::statement select_missed{"checks.select_missed", R"(
     select request_id, c.course_id, s.outcome, coalesce((select array_agg(l.lesson_id order by l.lesson_id)
         from learning.v_lesson_state l where l.course_id = s.course_id and l.stepik_user_id = s.stepik_user_id
           and l.passed and l.seen_at between s.requested_at and s.finished_at), '{}') as newly_passed
-    from checks c join learning.v_sync_requests s using (request_id)
+    from progress_checks c join learning.v_sync_requests s using (request_id)
     where c.outcome is null and s.finished_at is not null
       and request_id in (select request_id from check_messages where user_id = $1))"};
 

@@ -15,7 +15,7 @@ namespace {
 using std::chrono::microseconds;
 
 constexpr db::statement add_bot{
-    "telegram.add_pace", "insert into bot_paces (bot) values ($1) on conflict do nothing"};
+    "telegram.add_pace", "insert into bot_rate_limits (bot) values ($1) on conflict do nothing"};
 
 // This lock keeps other instances away from the same chats until our claim is visible.
 constexpr db::statement lock_bot{"telegram.lock_pace", R"(
@@ -23,7 +23,7 @@ constexpr db::statement lock_bot{"telegram.lock_pace", R"(
       as ahead,
       (extract(epoch from greatest(closed_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as closed
-    from bot_paces where bot = $1 for update)"};
+    from bot_rate_limits where bot = $1 for update)"};
 
 // Claims each chat's first due message, if the chat is not paused and has no message in flight. An edit of an
 // unsent message waits for that message. (Written like claim_pending_updates, for the same reason.)
@@ -60,7 +60,7 @@ constexpr db::statement pace_chats{"telegram.pace_chats", R"(
       + case when c.chat_id < 0 then $4::bigint else $3::bigint end * interval '1 microsecond')"};
 
 constexpr db::statement pace_bot{"telegram.pace_bot",
-    "update bot_paces set paced_until = greatest(paced_until, clock_timestamp())"
+    "update bot_rate_limits set paced_until = greatest(paced_until, clock_timestamp())"
     "  + $2::bigint * interval '1 microsecond' where bot = $1"};
 
 // When the next message may go out. The first 200 waiting messages are enough to tell.
@@ -102,7 +102,7 @@ constexpr db::statement pause_chat_until{"telegram.close_chat", R"(
     on conflict (bot, chat_id) do update set closed_until = greatest(c.closed_until, excluded.closed_until))"};
 
 constexpr db::statement pause_bot_until{"telegram.close_bot",
-    "update bot_paces set closed_until ="
+    "update bot_rate_limits set closed_until ="
     "  greatest(closed_until, clock_timestamp() + $2::bigint * interval '1 millisecond') where bot = $1"};
 
 constexpr db::statement release_claimed{"telegram.release_claimed", R"(

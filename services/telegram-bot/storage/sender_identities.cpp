@@ -42,39 +42,39 @@ constexpr db::statement upsert_chats{"telegram.upsert_chats", R"(
     order by bot, chat_id
     on conflict (bot, chat_id) do update set gone_at = null)"};
 
-// Every user with stored notifications has a row in `listeners`.
+// Every user with stored notifications has a row in `notification_recipients`.
 constexpr db::statement select_deleted_users{"telegram.select_deleted_users",
-    "select user_id from listeners l where ($1::uuid is null or l.user_id = $1)"
+    "select user_id from notification_recipients l where ($1::uuid is null or l.user_id = $1)"
     " and not exists (select from accounts.v_students s where s.user_id = l.user_id) limit 1000",
     db::plan_each_call};
 
 constexpr db::statement delete_unlocks{
-    "telegram.delete_unlocks", "delete from openings where user_id = any ($1::uuid[])"};
+    "telegram.delete_unlocks", "delete from unlocked_lessons where user_id = any ($1::uuid[])"};
 
 constexpr db::statement delete_notifications{
-    "telegram.delete_notifications", "delete from notices where user_id = any ($1::uuid[])"};
+    "telegram.delete_notifications", "delete from notifications where user_id = any ($1::uuid[])"};
 
 constexpr db::statement delete_emails{
     "telegram.delete_emails", "delete from mail_queue where user_id = any ($1::uuid[])"};
 
 constexpr db::statement delete_requested{
-    "telegram.delete_requested", "delete from wanted_notices where user_id = any ($1::uuid[])"};
+    "telegram.delete_requested", "delete from notification_requests where user_id = any ($1::uuid[])"};
 
 constexpr db::statement delete_unsolicited{
-    "telegram.delete_unsolicited", "delete from unasked_notices where user_id = any ($1::uuid[])"};
+    "telegram.delete_unsolicited", "delete from unsolicited_notifications where user_id = any ($1::uuid[])"};
 
 constexpr db::statement delete_subscribers{
-    "telegram.delete_subscribers", "delete from listeners where user_id = any ($1::uuid[])"};
+    "telegram.delete_subscribers", "delete from notification_recipients where user_id = any ($1::uuid[])"};
 
 // These statements erase names, input and messages from before the person left. A person who writes again counts as an
 // unlinked user.
 constexpr db::statement delete_messages{"telegram.delete_messages", R"(
-    delete from messages m using accounts.v_left_chats l
+    delete from messages m using accounts.v_unlinked_chats l
     where m.chat_id = l.telegram_id and m.created_at <= l.left_at and m.state <> 'sending')"};
 
 // Prompts from before the person left; a prompt expires after half an hour (chat_prompts.hpp).
 constexpr db::statement delete_dialogues{"telegram.delete_dialogues",
-    "delete from dialogues d using accounts.v_left_chats l"
+    "delete from dialogues d using accounts.v_unlinked_chats l"
     " where d.telegram_id = l.telegram_id and d.expires_at <= l.left_at + interval '30 minutes'"};
 
 // A staff member's prompt about a student has the student's ID, and may have the name.
@@ -82,11 +82,11 @@ constexpr db::statement delete_dialogues_about{"telegram.delete_dialogues_about"
     "delete from dialogues where expires_at < now() or strpos(data, $1::uuid::text) > 0"};
 
 constexpr db::statement delete_names{"telegram.delete_names", R"(
-    delete from telegram_users p using accounts.v_left_chats l
+    delete from telegram_users p using accounts.v_unlinked_chats l
     where p.telegram_id = l.telegram_id and p.changed_at <= l.left_at)"};
 
 constexpr db::statement delete_unmatched_user_gifts{"telegram.delete_unmatched_user_gifts", R"(
-    delete from stray_gifts g using accounts.v_left_chats l
+    delete from unmatched_gifts g using accounts.v_unlinked_chats l
     where g.chat_id = l.telegram_id and g.found_at <= l.left_at)"};
 
 constexpr db::statement update_gift_receiver{

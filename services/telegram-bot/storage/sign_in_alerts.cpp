@@ -13,7 +13,7 @@ namespace {
 
 constexpr db::statement select_unnotified{"telegram.untold_ways_in", R"(
     select 'ways_in/' || n.notice_id as key, n.telegram_id, n.language, n.changes::text as changes
-    from accounts.v_way_in_notices n
+    from accounts.v_security_alerts n
     where not exists (select from messages m where m.bot = any ($1) and m.key = 'ways_in/' || n.notice_id)
     order by n.told_at limit 100)"};
 
@@ -23,7 +23,7 @@ constexpr db::statement select_new_link{"telegram.find_new_link",
 } // namespace
 
 const db::due_condition sign_in_alert_exists{
-    std::chrono::seconds(5), "exists (select from accounts.v_way_in_notices)"};
+    std::chrono::seconds(5), "exists (select from accounts.v_security_alerts)"};
 
 std::optional<recent_link> find_recent_account_link(db::transaction& tx, const base::uuid& user_id)
 {

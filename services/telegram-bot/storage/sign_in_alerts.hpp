@@ -1,4 +1,4 @@
-// Changes of sign-in methods that the bot must announce, from accounts.v_way_in_notices.
+// Changes of sign-in methods that the bot must announce, from accounts.v_security_alerts.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

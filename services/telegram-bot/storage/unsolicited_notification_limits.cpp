@@ -17,7 +17,7 @@ constexpr db::statement select_senders{"telegram.senders_of", R"(
     select array(select 'user/' || user_id from authors order by 1) as authors,
       exists (select from accounts.v_students s join accounts.v_user_enrolments e using (user_id)
         where s.user_id = $1 and e.course_id in (select course_id from theirs)
-          and not exists (select from accounts.v_stepik_notes n where n.user_id = $1
+          and not exists (select from accounts.v_unverified_stepik_ids n where n.user_id = $1
             and $3 and s.telegram_id is null and not exists (
               select from accounts.v_emails p where p.user_id = $1 and p.proved_at is not null)))
       or telegram.has_accepted_course($1, array(table theirs))
@@ -26,28 +26,28 @@ constexpr db::statement select_senders{"telegram.senders_of", R"(
 
 // One lock for all senders: such notifications are rare, and several locks could deadlock.
 constexpr db::statement lock_counts{
-    "telegram.lock_counts", "select pg_advisory_xact_lock(hashtextextended('telegram.unasked_notices', 0))"};
+    "telegram.lock_counts", "select pg_advisory_xact_lock(hashtextextended('telegram.unsolicited_notifications', 0))"};
 
 constexpr db::statement select_sender_status{"telegram.select_sender_status", R"(
-    select (select token from telegram.unasked_notices where user_id = $1 and fact = $2) as token,
-      exists (select from telegram.unasked_notices where user_id = $1 and course_id = $3 and is_offer) as had_offer,
+    select (select token from telegram.unsolicited_notifications where user_id = $1 and fact = $2) as token,
+      exists (select from telegram.unsolicited_notifications where user_id = $1 and course_id = $3 and is_offer) as had_offer,
       exists (select from accounts.v_students where user_id = $1 and telegram_id is not null)
         or exists (select from accounts.v_emails where user_id = $1 and proved_at is not null) as has_signed_in,
-      (select count(*)::int from telegram.unasked_notices where user_id = $1 and senders && $4::text[]
+      (select count(*)::int from telegram.unsolicited_notifications where user_id = $1 and senders && $4::text[]
         and not is_counted and admitted_at > now() - interval '1 day') as follow_ups,
-      (select coalesce(max(n), 0)::int from (select count(*) as n from telegram.unasked_notices, unnest(senders) sender
+      (select coalesce(max(n), 0)::int from (select count(*) as n from telegram.unsolicited_notifications, unnest(senders) sender
         where is_counted and admitted_at > now() - interval '1 day' and sender like 'user/%'
           and sender = any ($4::text[]) group by sender) counts) as today)"};
 
 constexpr db::statement insert_admitted{"telegram.insert_admitted", R"(
-    insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)
+    insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)
     values ($1, $2, $3, $4::text[], $5, $6) returning token)"};
 
 constexpr db::statement select_block_token{"telegram.select_block_token", R"(
-    select token from telegram.wanted_notices join telegram.unasked_notices using (user_id, fact) where notice_id = $1)"};
+    select token from telegram.notification_requests join telegram.unsolicited_notifications using (user_id, fact) where notice_id = $1)"};
 
 constexpr db::statement select_block{"telegram.select_block", R"(
-    select from accounts.v_refused_senders where user_id = $1 and sender in (select 'course/' || $2::bigint
+    select from accounts.v_blocked_senders where user_id = $1 and sender in (select 'course/' || $2::bigint
       union all select 'user/' || user_id from accounts.v_roles where role = 'author' and course_id = $2))"};
 
 constexpr db::statement select_staff_recipient{"telegram.select_staff_recipient", R"(

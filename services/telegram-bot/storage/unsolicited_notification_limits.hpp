@@ -1,4 +1,4 @@
-// telegram.unasked_notices: decides whether a notification that a course's staff caused may go out.
+// telegram.unsolicited_notifications: decides whether a notification that a course's staff caused may go out.
 //
 // The senders of such a notification are the course and all its authors, so a new course or a second author gives no
 // new allowance. The decision is made here, long after the author has got a response, so no response shows a limit or

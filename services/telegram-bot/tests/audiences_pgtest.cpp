@@ -46,11 +46,11 @@ struct webinar_fixture : staff_fixture
         union all values (2001, 5, 'b5', 100, null), (2002, 6, 'b6', 100, 'yes')) o (who, course, product, total, consent);
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, state)
       values (pg_temp.id('e1'), 5, 'Webinar', now(), now() + interval '1 hour', 'UTC', false, 'announced');
-    insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount)
+    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount)
       values (pg_temp.id('b0'), pg_temp.id('e1'), 5, 1, 'Free', 'RUB', 0);
     insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id)
       select user_id, pg_temp.id('e1'), product_id, order_id, 1, user_id, user_id from billing.orders where total = 0;
-    insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)
+    insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)
       values (pg_temp.id('d1'), pg_temp.id('e1'), 'Door', 'x', true);
     insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)
       select ticket_id, pg_temp.id('d1'), ticket_id, ticket_id <> pg_temp.id('2005'), now() from tickets.tickets)");
@@ -226,7 +226,7 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
         w.sql(R"(
     update accounts.team_members set rights = '{students}';
     update tickets.scans set is_let_in = true;
-    insert into accounts.refused_senders select id, 'course/5' from accounts.users where email = '2004@example.org';
+    insert into accounts.blocked_senders select id, 'course/5' from accounts.users where email = '2004@example.org';
     update telegram.broadcasts set send_at = now())");
         co_await w.pool.transact(list); // and then this instance dies
         co_await w.run_until(
@@ -267,7 +267,7 @@ TEST_CASE(
         co_await w.pool.transact(send);
         co_await w.run_until("select from telegram.broadcasts where queued = 2");
         w.sql(
-            "insert into accounts.refused_senders select id, 'course/5' from accounts.users where telegram_id = 1001");
+            "insert into accounts.blocked_senders select id, 'course/5' from accounts.users where telegram_id = 1001");
         co_await w.run_until("select from telegram.broadcasts where declined = 1");
     });
     CHECK(w.query_value(

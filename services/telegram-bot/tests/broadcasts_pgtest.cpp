@@ -312,9 +312,9 @@ TEST_CASE(
     CHECK(routes() == "1000 main, 1001 email limited");
     // Before the owner's proof, the author could have watched.
     w.sql(
-        "insert into accounts.watched (course_id, lesson_id, user_id, last_at) select 5, 501, id, '2020-01-01' from accounts.users");
+        "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) select 5, 501, id, '2020-01-01' from accounts.users");
     CHECK(routes() == "1000 main, 1001 email limited");
-    w.sql("update accounts.watched set last_at = now()");
+    w.sql("update accounts.lesson_views set last_at = now()");
     CHECK(routes() == "1000 main, 1001 main");
 }
 
@@ -324,9 +324,9 @@ TEST_CASE("a broadcast leaves out the students who have blocked its course or it
     w.add_staff(author, "author", 5);
     w.add_students(1000, 1010);
     w.sql(R"(
-    insert into accounts.refused_senders select id, 'course/5' from accounts.users where telegram_id = 1001;
-    insert into accounts.refused_senders select id, 'course/6' from accounts.users where telegram_id = 1002;
-    insert into accounts.refused_senders select s.id, 'user/' || a.id from accounts.users s, accounts.users a
+    insert into accounts.blocked_senders select id, 'course/5' from accounts.users where telegram_id = 1001;
+    insert into accounts.blocked_senders select id, 'course/6' from accounts.users where telegram_id = 1002;
+    insert into accounts.blocked_senders select s.id, 'user/' || a.id from accounts.users s, accounts.users a
       where s.telegram_id = 1003 and a.telegram_id = 11)");
     w.run_scenario([&]() -> async::task<void> {
         const auto ask = co_await draft_broadcast_to_all(w, "News");
@@ -359,7 +359,7 @@ void add_stuck_students(staff_fixture& w)
         first_seen_at) values (5, 500, 1, 1, 'Start', 3, 2, now()), (5, 501, 1, 2, 'Loops', 3, 2, now());
     insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,
         missing_steps, backfill) select 5, n, 501, false, 1, 2, '{}', false from generate_series(1000, 1009) n;
-    insert into accounts.people_in_need select 'stuck', 5, n, now() from generate_series(1000, 1009) n;
+    insert into accounts.at_risk_students select 'stuck', 5, n, now() from generate_series(1000, 1009) n;
     delete from telegram.chats where chat_id >= 1000 and chat_id % 2 = 1)");
 }
 
@@ -450,7 +450,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     update accounts.users set telegram_id = null, telegram_proved_at = null, stepik_courses = '{5}' where stepik_user_id >= 2000;
     update learning.enrolments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
     update learning.enrolments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
-    insert into accounts.people_in_need select 'away', 5, n, now() from generate_series(2000, 2059) n)");
+    insert into accounts.at_risk_students select 'away', 5, n, now() from generate_series(2000, 2059) n)");
     const auto sent_to = [&](const std::string& audience) {
         return w.query_number(
             "select coalesce(sum(recipients), 0) from telegram.broadcasts where audience = '" + audience +
@@ -467,7 +467,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
                     default_message(w.catalogue, who, "uk"));
         };
         auto poll_again = [&](std::string change) -> async::task<void> {
-            w.sql(change + "; update telegram.automatic_letters set checked_at = '-infinity'");
+            w.sql(change + "; update telegram.automated_messages set checked_at = '-infinity'");
             co_await send_automated_messages(*w.ctx);
         };
         co_await w.pool.transact(switch_all);
@@ -477,7 +477,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
         co_await w.pool.transact(switch_all);
         co_await poll_again("select 1");
         CHECK(w.query_number(
-                  "select count(*) from telegram.automatic_letters where body is null and subject is null") ==
+                  "select count(*) from telegram.automated_messages where body is null and subject is null") ==
               3);
         CHECK(std::vector{sent_to("stuck"), sent_to("away"), sent_to("finishing")} ==
               std::vector<std::int64_t>{10, 50, 0});
@@ -494,7 +494,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
                 .value();
         auto leave = [&](db::transaction& tx) { erase_recipient(tx, leaver); };
         co_await w.pool.transact(leave);
-        for (const std::string table : {"v_personal_data", "told_occasions", "unasked_notices", "mail_queue"})
+        for (const std::string table : {"v_personal_data", "automated_message_deliveries", "unsolicited_notifications", "mail_queue"})
             CHECK(w.query_number("select count(*) from telegram." + table + " where user_id = '" +
                                  base::to_string(leaver) + "'") == 0);
     });

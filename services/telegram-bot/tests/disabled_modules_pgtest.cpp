@@ -24,7 +24,7 @@ void add_course_channel(student_fixture& s)
 // Sweeps the channel, and returns the Telegram ids of its members who have a right to it.
 std::string entitled_members(student_fixture& s)
 {
-    s.sql("update telegram.channel_doors set sweep_due_at = '-infinity'");
+    s.sql("update telegram.channel_invite_links set sweep_due_at = '-infinity'");
     db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) {
         reconcile_channel_members(tx);
     });

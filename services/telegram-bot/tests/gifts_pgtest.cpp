@@ -124,7 +124,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     s.fail_once("status_500", "getStarTransactions");
     s.run_timers("7 min");
     CHECK(s.gift_call_state(lost) == "unknown unknown");
-    CHECK(s.query_value("select n from telegram.v_faults where kind = 'gifts_unknown'") == "1");
+    CHECK(s.query_value("select n from telegram.v_problems where kind = 'gifts_unknown'") == "1");
     // The list that this token reads says nothing about the calls of another bot under the same name.
     s.sql(
         "update telegram.bots set bot_id = 9; update telegram.gift_calls set bot_id = 9 where state = 'unknown'");
@@ -169,11 +169,11 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
 
     CHECK(s.query_number("select count(*) from telegram.v_personal_data") == 7);
     s.sql("delete from accounts.users where telegram_id = 7000000002;"
-          "insert into telegram.stray_gifts values (1, 'stx', 7000000002, '1', 15);"
-          "insert into accounts.left_chats (telegram_id, left_at) values (7000000002, now())");
+          "insert into telegram.unmatched_gifts values (1, 'stx', 7000000002, '1', 15);"
+          "insert into accounts.unlinked_chats (telegram_id, left_at) values (7000000002, now())");
     db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) { erase_deleted_users(tx); });
     CHECK(s.query_number("select count(*) from telegram.v_personal_data") == 4);
-    CHECK(s.query_number("select count(*) from telegram.stray_gifts where chat_id = 7000000002") == 0);
+    CHECK(s.query_number("select count(*) from telegram.unmatched_gifts where chat_id = 7000000002") == 0);
     CHECK(s.query_number(
               "select count(*) from telegram.gift_calls where chat_id = 7000000002 or message <> ''") == 0);
 }

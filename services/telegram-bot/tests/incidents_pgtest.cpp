@@ -49,7 +49,7 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
         CHECK(count_messages(w) == 2);
         CHECK(
             w.query_number(
-                "select count(*) from telegram.wanted_notices where wanted like '%Boomstream is rejecting requests to unlock%'") ==
+                "select count(*) from telegram.notification_requests where wanted like '%Boomstream is rejecting requests to unlock%'") ==
             1);
         const auto text = w.query_value("select body from telegram.messages where chat_id = 11");
         INFO(text);
@@ -116,7 +116,7 @@ TEST_CASE("authors are notified once of students without devices and of external
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
         cause, lane) values (gen_random_uuid(), '00000000-0000-7000-8000-000000000002', 5, 501, 's', 'm',
       'confirmed', 'on_pass', 'fresh');
-    insert into access.foreign_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)
+    insert into access.external_buyers (foreign_id, course_id, subscription_code, hash_hmac, hash_box, email)
     select gen_random_uuid(), 5, 's', n::text::bytea, 'x', n || '@example.org' from generate_series(1, 12) n)");
     w.run_scenario([&]() -> async::task<void> {
         co_await watch_incidents(*w.ctx);
@@ -131,7 +131,7 @@ TEST_CASE("authors are notified once of students without devices and of external
         CHECK(count_messages(w,
                   "body like '%12 buyers created outside Coursegate%' and body like '%import them%'") == 1);
         w.sql(
-            "update access.buyers set used_up_at = null; update access.foreign_buyers set left_alone = true");
+            "update access.buyers set used_up_at = null; update access.external_buyers set left_alone = true");
         co_await watch_incidents(*w.ctx);
         advance_time(w, "121 seconds");
         co_await watch_incidents(*w.ctx);

@@ -19,7 +19,7 @@ struct private_channel : testkit::database
             " values (gen_random_uuid(), 'anna@example.org', 7, now());"
             "insert into telegram.channels (bot, chat_id, kind, title, course_id, can_invite, can_restrict)"
             " values ('main', -1, 'channel', 'Club', 5, true, true);"
-            "delete from telegram.channel_doors;"
+            "delete from telegram.channel_invite_links;"
             "insert into telegram.channel_members (channel_id, telegram_id, status, is_managed, due_at)"
             " select channel_id, 7, 'inside', true, '-infinity' from telegram.channels");
     }
@@ -108,13 +108,13 @@ TEST_CASE("end_channel_call stores an invite link or a member count", "[members]
 {
     private_channel channel;
     channel.sql(
-        "insert into telegram.channel_doors (channel_id, member_count) select channel_id, 3 from telegram.channels");
+        "insert into telegram.channel_invite_links (channel_id, member_count) select channel_id, 3 from telegram.channels");
     const auto ended = [](const std::string& method, const std::string& result) {
         return "select from telegram.channels, telegram.end_channel_call(channel_id, '" + method + "', " +
                result + ", null)";
     };
     testkit::check_sql_cases(channel, "telegram-bot",
-        "select invite_link, member_count from telegram.channel_doors",
+        "select invite_link, member_count from telegram.channel_invite_links",
         {
             {"a link", "", ended("createChatInviteLink", R"('{"invite_link": "new"}')"), "()", "(new,3)"},
             {"a count", "", ended("getChatMemberCount", "'8'"), "()", "(,8)"},

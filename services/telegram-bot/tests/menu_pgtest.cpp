@@ -135,7 +135,7 @@ TEST_CASE("the menu counts watched lessons for a student without Stepik", "[tele
     s.sql(R"(
     update accounts.users set stepik_user_id = null;
     insert into guests.guests (guest_id, course_id, email, user_id) select id, 5, email, id from accounts.users;
-    insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at)
+    insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at)
       select id, 5, 501, part, now() from accounts.users, catalog.lesson_media where lesson_id = 501)");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("Watched 1 of 4 lessons") && Contains("With Stepik, you can also solve tasks"));
@@ -346,7 +346,7 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
     CHECK_THAT(render_as_text(s.run_command(show_next_lesson)),
         Contains("[▶️ Part 1](https://site.example/app/watch/501/1)"));
     s.sql(
-        "insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at) select u.id, m.course_id, m.lesson_id, "
+        "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) select u.id, m.course_id, m.lesson_id, "
         "m.part, now() from accounts.users u, catalog.lesson_media m");
     CHECK_THAT(
         render_as_text(s.run_command(show_next_lesson)), Contains("You have passed all available lessons"));
@@ -358,8 +358,8 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
 TEST_CASE("the bot shows the access expiry date both before and after it", "[telegram]")
 {
     student_fixture s;
-    s.sql("insert into accounts.student_ends select id, 5, '2099-01-01' from accounts.users");
-    const std::string end = GENERATE("catalog.courses", "accounts.student_ends");
+    s.sql("insert into accounts.student_expiries select id, 5, '2099-01-01' from accounts.users");
+    const std::string end = GENERATE("catalog.courses", "accounts.student_expiries");
     s.sql("update " + end + " set access_until = now() + interval '1 day'");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("1 video unlocked\n⏳ Videos available until "));

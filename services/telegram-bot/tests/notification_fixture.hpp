@@ -110,8 +110,8 @@ public:
     void advance_time(std::chrono::seconds s)
     {
         const auto i = " - interval '" + std::to_string(s.count()) + " s'";
-        sql("update telegram.openings set known_at = known_at" + i +
-            ";update telegram.listeners set due_at = due_at" + i + ", told_at = told_at" + i +
+        sql("update telegram.unlocked_lessons set known_at = known_at" + i +
+            ";update telegram.notification_recipients set due_at = due_at" + i + ", told_at = told_at" + i +
             ";update telegram.mail_queue set due_at = due_at" + i + ", created_at = created_at" + i);
     }
 

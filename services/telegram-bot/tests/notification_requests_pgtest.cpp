@@ -63,7 +63,7 @@ struct request_fixture : notification_fixture
     std::int64_t count_copies_of(const std::string& marker)
     {
         std::int64_t out = 0;
-        for (const std::string name : {"wanted_notices", "notices", "messages", "mail_queue"})
+        for (const std::string name : {"notification_requests", "notices", "messages", "mail_queue"})
             out += count_rows("telegram." + name + " t where t::text like '%" + marker + "%'");
         return out;
     }
@@ -111,7 +111,7 @@ TEST_CASE("a notification requested twice is sent once", "[with-all]")
     CHECK(d.count_rows("telegram.outbox") == 0); // notification_sent is about videos
     CHECK(
         d.query_value(
-            "select string_agg(coalesce(left(wanted, 1), '-'), '' order by fact) from telegram.wanted_notices") ==
+            "select string_agg(coalesce(left(wanted, 1), '-'), '' order by fact) from telegram.notification_requests") ==
         "-{"); // the sent text is erased
 }
 
@@ -312,10 +312,10 @@ TEST_CASE("a notification waits for the end of quiet hours unless it is urgent",
     urgent.urgent = true;
     d.request_notification(urgent);
     CHECK(d.count_rows("telegram.messages where quiet_until is null") == 1);
-    d.sql("update telegram.wanted_notices set wanted = replace(wanted, '\"until\":\"20', '\"until\":\"19')");
+    d.sql("update telegram.notification_requests set wanted = replace(wanted, '\"until\":\"20', '\"until\":\"19')");
     d.end_quiet_hours();
     CHECK(d.count_messages() == 2);
-    CHECK(d.query_value("select dropped from telegram.wanted_notices where fact = 'stream/1'") ==
+    CHECK(d.query_value("select dropped from telegram.notification_requests where fact = 'stream/1'") ==
           "notification expired");
 }
 
@@ -326,7 +326,7 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
     n.until = base::now() + 1h;
     d.request_notification(n);
     d.sql("update telegram.messages set until = now() - interval '1 second';"
-          "update telegram.wanted_notices set wanted = replace(wanted, '\"until\":\"20', '\"until\":\"19')");
+          "update telegram.notification_requests set wanted = replace(wanted, '\"until\":\"20', '\"until\":\"19')");
     d.run_on_loop([&]() -> async::task<void> {
         auto body = [](db::transaction& tx) {
             apply_quiet_hours_and_expiry(tx);
@@ -337,7 +337,7 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
     });
     d.notify_due_students();
     CHECK(d.query_value("select state from telegram.messages") == "dropped");
-    CHECK(d.count_rows("telegram.notices") == 1);
+    CHECK(d.count_rows("telegram.notifications") == 1);
 
     // An email that has waited for its server.
     d.sql("update accounts.users set telegram_id = null");
@@ -348,7 +348,7 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
     const mail_server server;
     d.send_next_email(server);
     CHECK(server.emails().empty());
-    CHECK(d.count_rows("telegram.notices where channel = 'email' and state = 'failed'") == 1);
+    CHECK(d.count_rows("telegram.notifications where channel = 'email' and state = 'failed'") == 1);
 }
 
 TEST_CASE("a user who disabled notifications gets only urgent ones", "[with-all]")
@@ -356,8 +356,8 @@ TEST_CASE("a user who disabled notifications gets only urgent ones", "[with-all]
     request_fixture d;
     d.sql("update accounts.users set notice_telegram = false, notice_email = false");
     d.request_notification(d.make_event());
-    CHECK(d.count_rows("telegram.notices") == 0);
-    CHECK(d.query_value("select dropped from telegram.wanted_notices") == "recipient is unreachable");
+    CHECK(d.count_rows("telegram.notifications") == 0);
+    CHECK(d.query_value("select dropped from telegram.notification_requests") == "recipient is unreachable");
     auto urgent = d.make_event("webhook_off/2");
     urgent.urgent = true;
     d.request_notification(urgent);
@@ -380,7 +380,7 @@ TEST_CASE("a topic that is off silences both channels, and nothing silences a re
         n.topic = topic;
         n.urgent = topic == "events";
         d.request_notification(n);
-        return d.count_rows("telegram.notices");
+        return d.count_rows("telegram.notifications");
     };
     d.sql("update accounts.users set muted_topics = '{events}'");
     CHECK(count_after("events") == 0);
@@ -420,7 +420,7 @@ TEST_CASE("an invalid notification becomes a dead letter that names the field", 
     n = d.make_event();
     n.link = "https://elsewhere.example.org/";
     CHECK_THAT(d.deliver_event(n), Catch::StartsWith("link: "));
-    CHECK(d.count_rows("telegram.wanted_notices") == 0);
+    CHECK(d.count_rows("telegram.notification_requests") == 0);
 }
 
 TEST_CASE("a deleted account gets no notification, and its data is erased", "[with-all]")
@@ -431,9 +431,9 @@ TEST_CASE("a deleted account gets no notification, and its data is erased", "[wi
     d.sql("update accounts.users set deleted_at = now(), quiet_from = null, quiet_to = null");
     d.advance_time(3h);
     d.notify_due_students();
-    CHECK(d.count_rows("telegram.notices") == 0);
+    CHECK(d.count_rows("telegram.notifications") == 0);
     d.run_on_loop([&]() -> async::task<void> { co_await purge_old_data(d.ctx); });
-    CHECK(d.count_rows("telegram.wanted_notices") == 0);
+    CHECK(d.count_rows("telegram.notification_requests") == 0);
 }
 
 TEST_CASE("messages of a bot that is no longer configured are dropped after three days", "[with-all]")
@@ -465,12 +465,12 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
     d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
     if (obstacle.starts_with("limit")) // by another course of Bob's
         d.sql(
-            "insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted, admitted_at)"
+            "insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted, admitted_at)"
             " select gen_random_uuid(), 'f', 6, '{course/6,user/" +
             bob + "}', true, true, now() - interval '" + (obstacle == "limit" ? "23" : "25") +
             " hours' from generate_series(1, " + std::to_string(daily_unsolicited_limit) + ")");
     if (obstacle == "refusal")
-        d.sql("insert into accounts.refused_senders values ('" + base::to_string(d.anna) + "', 'user/" + bob +
+        d.sql("insert into accounts.blocked_senders values ('" + base::to_string(d.anna) + "', 'user/" + bob +
               "')");
 
     const std::string topic = kind == "offer" ? "news" : kind == "opening" ? "lessons" : "expiry";
@@ -501,7 +501,7 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
     CHECK(d.count_messages() == sent);
     CHECK(
         d.count_rows(
-            "telegram.messages m join telegram.unasked_notices n on m.body like '%block-sender?token=' || n.token || '%'") ==
+            "telegram.messages m join telegram.unsolicited_notifications n on m.body like '%block-sender?token=' || n.token || '%'") ==
         sent);
     d.request_notification(d.make_event()); // no author has caused this notification
     CHECK(d.count_messages() == sent + 1);
@@ -528,15 +528,15 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
 
     SECTION("the author is blocked")
     {
-        d.sql("insert into accounts.refused_senders values ('" + anna + "', 'user/" + author + "')");
+        d.sql("insert into accounts.blocked_senders values ('" + anna + "', 'user/" + author + "')");
     }
     SECTION("the course is blocked")
     {
-        d.sql("insert into accounts.refused_senders values ('" + anna + "', 'course/5')");
+        d.sql("insert into accounts.blocked_senders values ('" + anna + "', 'course/5')");
     }
     SECTION("48 others were notified today")
     {
-        d.sql("insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)"
+        d.sql("insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
               " select gen_random_uuid(), 'f', 5, '{user/" +
               author + "}', true, true from generate_series(1, 48)");
     }
@@ -590,10 +590,10 @@ TEST_CASE("a guest hears of a cancellation although the sender has reached the d
     SECTION("the guest has only signed in") {}
     SECTION("the guest has blocked the sender")
     {
-        d.sql("insert into accounts.refused_senders values ('" + base::to_string(d.anna) + "', 'course/5')");
+        d.sql("insert into accounts.blocked_senders values ('" + base::to_string(d.anna) + "', 'course/5')");
         cancellations = 0;
     }
-    d.sql("insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)"
+    d.sql("insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
           " select gen_random_uuid(), 'f', 5, '{user/" +
           author + "}', true, true from generate_series(1, 50)");
     CHECK(count_delivered(events::sender::course_update(5, false), "/moved") == updates);
@@ -609,7 +609,7 @@ TEST_CASE("the email of an invitation has the link that blocks its sender", "[wi
     d.request_notification(n);
     CHECK(
         d.count_rows(
-            "telegram.mail_queue m join telegram.unasked_notices n on m.body like '%/block-sender?token=' || n.token || '%'") ==
+            "telegram.mail_queue m join telegram.unsolicited_notifications n on m.body like '%/block-sender?token=' || n.token || '%'") ==
         1);
     const mail_server server;
     d.send_next_email(server);
@@ -622,7 +622,7 @@ TEST_CASE("an author's students are notified of gifts beyond the daily limit", "
     request_fixture d;
     const auto bob = base::to_string(d.add_student(901));
     d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
-    d.sql("insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)"
+    d.sql("insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted)"
           " select gen_random_uuid(), 'f', 5, '{user/" +
           bob + "}', true, true from generate_series(1, " + std::to_string(daily_unsolicited_limit) + ")");
     const auto offer = [&](const char* fact) {

@@ -51,7 +51,7 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     s.advance_time(1h);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 1);
-    CHECK(s.count_rows("telegram.listeners where due_at is not null") == 0);
+    CHECK(s.count_rows("telegram.notification_recipients where due_at is not null") == 0);
 
     s.sql(R"(
     insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
@@ -139,7 +139,7 @@ TEST_CASE("a lesson is announced when all its parts are unlocked, but not if it 
     s.advance_time(5s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);
-    CHECK(s.query_value("select dropped from telegram.openings where lesson_id = 502") ==
+    CHECK(s.query_value("select dropped from telegram.unlocked_lessons where lesson_id = 502") ==
           "locked before notification");
     s.unlock_lesson(501, "fresh", "SECOND");
     s.advance_time(3s);
@@ -159,7 +159,7 @@ TEST_CASE("no notification is sent after the student has left the course or acce
     s.advance_time(3s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);
-    CHECK(s.count_rows("telegram.openings where dropped is not null") == 1);
+    CHECK(s.count_rows("telegram.unlocked_lessons where dropped is not null") == 1);
 }
 
 TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot or else by email")
@@ -181,12 +181,12 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     s.add_grant(boris, 501);
     s.sql("update catalog.courses set access_until = now() + interval '8 days'");
     query();
-    CHECK(s.count_rows("telegram.notices") == 0);
+    CHECK(s.count_rows("telegram.notifications") == 0);
 
     // The course's end, or the students' own. Of two ends only the earlier one closes anything.
     const auto [of_course, own] =
         GENERATE(table<std::string, std::string>({{"1", "2"}, {"2", "1"}, {"8", "1"}}));
-    s.sql("insert into accounts.student_ends select id, 5, now() + interval '" + own +
+    s.sql("insert into accounts.student_expiries select id, 5, now() + interval '" + own +
           " days' from accounts.users;"
           "update catalog.courses set access_until = now() + interval '" +
           of_course +
@@ -194,7 +194,7 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
           "update telegram.chats set gone_at = now() where chat_id = 901");
     query();
     query();
-    CHECK(s.count_rows("telegram.notices") == 2);
+    CHECK(s.count_rows("telegram.notifications") == 2);
     CHECK(s.count_rows("telegram.messages") == 1);
     CHECK(s.last_message().starts_with("⏳ <b>Your access to the videos in “C++ &amp; more” expires on "));
     CHECK(
@@ -203,7 +203,7 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     s.simulate_send_outcome("refused");
     query();
     query();
-    CHECK(s.count_rows("telegram.notices where channel = 'email' and state = 'waiting'") ==
+    CHECK(s.count_rows("telegram.notifications where channel = 'email' and state = 'waiting'") ==
           2); // the email to the second one, too
     CHECK(s.count_rows("telegram.outbox") == 0);
 }
@@ -256,7 +256,7 @@ TEST_CASE("a user who has blocked the bot is notified by email, once")
     s.advance_time(61s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 1);
-    CHECK(s.count_rows("telegram.notices where channel = 'email'") == 2);
+    CHECK(s.count_rows("telegram.notifications where channel = 'email'") == 2);
     // The student writes to the bot, which then notifies them again.
     s.sql("update telegram.chats set gone_at = null");
     s.unlock_lesson(503);
@@ -280,7 +280,7 @@ TEST_CASE("a user who blocked one bot is notified by another, and rejected notif
     s.simulate_send_outcome("refused");
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 2);
-    CHECK(s.count_rows("telegram.notices where channel = 'email' and state = 'waiting'") == 1);
+    CHECK(s.count_rows("telegram.notifications where channel = 'email' and state = 'waiting'") == 1);
 }
 
 TEST_CASE("without a bot users are notified by email, unless they opted out")
@@ -293,14 +293,14 @@ TEST_CASE("without a bot users are notified by email, unless they opted out")
     s.unlock_lesson_for(boris, 501);
     s.advance_time(3s);
     s.notify_due_students();
-    CHECK(s.query_value("select string_agg(user_id::text, ' ') from telegram.notices") ==
+    CHECK(s.query_value("select string_agg(user_id::text, ' ') from telegram.notifications") ==
           base::to_string(s.anna));
     // Somebody changes their mind before it is sent.
     s.sql("update accounts.users set notice_email = false");
     const mail_server server;
     s.send_next_email(server);
     CHECK(server.emails().empty());
-    CHECK(s.query_value("select state from telegram.notices") == "failed");
+    CHECK(s.query_value("select state from telegram.notifications") == "failed");
 }
 
 TEST_CASE("notifications are held during quiet hours and sent together afterwards")
@@ -318,7 +318,7 @@ TEST_CASE("notifications are held during quiet hours and sent together afterward
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);
     CHECK(s.count_rows(
-              "telegram.listeners where due_at between now() + interval '118 min' and now() + interval '121 "
+              "telegram.notification_recipients where due_at between now() + interval '118 min' and now() + interval '121 "
               "min'") == 1);
     s.sql("update accounts.users set quiet_to = (now() at time zone 'Asia/Tokyo' - interval '1 hour')::time");
     s.advance_time(2h + 1min);
@@ -354,8 +354,8 @@ TEST_CASE("data of deleted accounts is erased, and other accounts are kept")
     const auto put_away_all = [&] {
         s.run_on_loop([&]() -> async::task<void> { co_await purge_old_data(s.ctx); });
         return s.query_value(R"(
-    select concat_ws(' ', (select count(*) from telegram.openings),
-        (select count(*) from telegram.notices), (select count(*) from telegram.listeners),
+    select concat_ws(' ', (select count(*) from telegram.unlocked_lessons),
+        (select count(*) from telegram.notifications), (select count(*) from telegram.notification_recipients),
         (select string_agg(first_name, ',') from telegram.telegram_users)))");
     };
     CHECK(put_away_all() == "1 1 1 New");
@@ -364,7 +364,7 @@ TEST_CASE("data of deleted accounts is erased, and other accounts are kept")
             runtime::apply_hooks(tx, {.erase = erase_deleted_users}, s.anna);
         };
         s.run_on_loop([&]() -> async::task<void> { co_await s.ctx.db.transact(body); });
-        return s.count_rows("telegram.notices");
+        return s.count_rows("telegram.notifications");
     };
     CHECK(anna_changes() == 1);
     s.sql("update accounts.users set deleted_at = now()");
@@ -381,10 +381,10 @@ TEST_CASE("an email with an unknown outcome does not count as delivered")
     s.notify_due_students();
     const mail_server server({{{"text", ""}}, {{"text", ""}}});
     s.send_next_email(server);
-    CHECK(s.query_value("select state from telegram.notices") == "waiting");
+    CHECK(s.query_value("select state from telegram.notifications") == "waiting");
     s.advance_time(1min);
     s.send_next_email(server);
-    CHECK(s.query_value("select state from telegram.notices") == "unsure");
+    CHECK(s.query_value("select state from telegram.notifications") == "unsure");
     CHECK(s.count_rows("telegram.outbox") == 0);
 }
 
@@ -448,7 +448,7 @@ TEST_CASE("one student who can't be notified does not keep the others waiting")
         CHECK(notified);
         co_await sender.stop();
     });
-    CHECK(s.query_value("select user_id from telegram.listeners where due_at > now() + interval '40 s'") ==
+    CHECK(s.query_value("select user_id from telegram.notification_recipients where due_at > now() + interval '40 s'") ==
           base::to_string(boris));
 }
 
@@ -477,7 +477,7 @@ TEST_CASE("the bot announces a changed sign-in method once if email cannot reach
 {
     notification_fixture s;
     s.sql(R"(
-    insert into accounts.way_in_notices (notice_id, user_id, telegram_id, language, changes, due_at, told_at, by_telegram)
+    insert into accounts.security_alerts (notice_id, user_id, telegram_id, language, changes, due_at, told_at, by_telegram)
     select gen_random_uuid(), id, 900, 'en',
       '[{"text": "API key created: {name}", "with": {"name": "a <key>"}}]', now(), now(), by_telegram
     from accounts.users, (values (true), (false)) as v (by_telegram) where telegram_id = 900)");

@@ -46,7 +46,7 @@ constexpr db::statement select_manual_decisions{"access.select_manual_decisions"
 constexpr db::statement select_provider_health{"access.provider_health", R"(
     select course_id, ok, coalesce(reasons, to_jsonb(array_remove(array[problem], null))) as problems, last_ok_at,
       circuit, rate_per_second, waiting_fresh, waiting_backfill, coalesce(e.waiting, 0) as ends_to_follow
-    from access.v_provider_health left join access.v_ends_to_follow e using (course_id)
+    from access.v_provider_health left join access.v_pending_expiry_updates e using (course_id)
     where $1::bigint is null or course_id = $1)"};
 
 constexpr db::statement select_request{

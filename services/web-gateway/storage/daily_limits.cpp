@@ -25,7 +25,7 @@ constexpr db::statement select_audited_bytes{"accounts.audited_bytes_of_day", R"
 
 constexpr db::statement count_staff_links{"accounts.staff_links_of_day", R"(
     select count(*) as in_all, count(*) filter (where target = $2) as for_one,
-      exists (select from accounts.refused_senders where user_id = $3 and sender = $1) as is_refused
+      exists (select from accounts.blocked_senders where user_id = $3 and sender = $1) as is_refused
     from accounts.audit_log
     where who = $1 and what = 'sign_in_link.create' and target <> who and at > now() - interval '1 day')"};
 

@@ -276,7 +276,7 @@ TEST_CASE(
         const auto text = s.g.call("PATCH", "/v1/users/" + id, R"({"stepik_user_id": 900})");
         CHECK(text.status == 200);
         CHECK(s.g.last_event("account_linked").at("/data/stepik_user_id") == "900");
-        CHECK(s.g.count_rows("accounts.v_stepik_notes") == 0);
+        CHECK(s.g.count_rows("accounts.v_unverified_stepik_ids") == 0);
         CHECK_FALSE(thief.is_signed_in()); // Felix knows the code, and the account shows Clara's course now
         CHECK(s.new_browser().sign_in("vera@example.org", code).contains(code_insufficient_text));
     }

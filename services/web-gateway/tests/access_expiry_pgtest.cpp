@@ -160,9 +160,9 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(c.g.call("POST", "/v1/users/" + other + "/merge",
                  R"({"from": "anna@example.org", "dry_run": false, "reason": "x"})")
               .status == 200);
-    CHECK(c.g.query_value("select string_agg(user_id::text, ' ') from accounts.student_ends") == other);
+    CHECK(c.g.query_value("select string_agg(user_id::text, ' ') from accounts.student_expiries") == other);
     c.g.call("DELETE", "/v1/users/" + other, R"({"reason": "asked for it"})");
-    CHECK(c.g.count_rows("accounts.student_ends") == 0);
+    CHECK(c.g.count_rows("accounts.student_expiries") == 0);
 }
 
 TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the ID applied")
@@ -175,7 +175,7 @@ TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the I
     const auto second = c.add_member("second@example.org", "555555555");
     c.g.sql(R"(
     update accounts.users set stepik_user_id = 77, stepik_proved_at = null, stepik_courses = '{5}' where first_name = 'Anna';
-    insert into accounts.student_ends select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77)");
+    insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77)");
     if (change == "corrected by staff")
         REQUIRE(c.g.call("PATCH", "/v1/users/" + c.anna, R"({"stepik_user_id": 78})").status == 200);
     c.g.run([&]() -> async::task<void> {
@@ -193,7 +193,7 @@ TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the I
         });
     });
     const auto of_second = " where user_id = '" + second + "'";
-    CHECK(c.g.query_value("select array(select course_id from accounts.student_ends" + of_second + ")") ==
+    CHECK(c.g.query_value("select array(select course_id from accounts.student_expiries" + of_second + ")") ==
           (change == "corrected by staff" ? "{}" : "{5}"));
     CHECK(c.g.count_rows("accounts.v_same_person" + of_second) == 1); // no bans or quotas are shared
 }
@@ -207,7 +207,7 @@ TEST_CASE("the calendar has each expiry on its last day, for those who see its c
     c.g.sql(R"(
     update accounts.users set time_zone = 'Asia/Tokyo';
     update catalog.courses set access_until = '2090-01-01 00:00+09';
-    insert into accounts.student_ends select id, 5, '2080-03-01 00:30+09' from accounts.users where first_name = 'Anna';
+    insert into accounts.student_expiries select id, 5, '2080-03-01 00:30+09' from accounts.users where first_name = 'Anna';
     insert into accounts.users (id, email) values (gen_random_uuid(), 'hidden@example.org');
     insert into fixture.v_entitlements (slice, user_id, course_id, since, until, cause)
     select slice, id, course, since::timestamptz, until::timestamptz, cause from accounts.users, (values
@@ -260,7 +260,7 @@ TEST_CASE("the table of students follows the list's filter, whatever its length"
     select gen_random_uuid(), 's' || n || '@example.org', 1000 + n from generate_series(1, 1100) n;
     insert into fixture.v_enrolments (course_id, stepik_user_id)
     select case when n <= 1000 then 5 else 6 end, 1000 + n from generate_series(1, 1100) n;
-    insert into accounts.people_in_need (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
+    insert into accounts.at_risk_students (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
     // Without the real table's index and statistics, each student reads all enrolments.
     c.g.sql("create index on fixture.v_enrolments (stepik_user_id); "
             "analyze fixture.v_enrolments, accounts.users");

@@ -133,7 +133,7 @@ TEST_CASE("what boomstream-grant decided and what was sent is in the explanation
     s.g.sql("insert into fixture.v_lesson_decision values ('" + s.anna +
             "', 5, 501, false, 'not_passed', '', now())");
     s.g.sql(R"(
-    insert into accounts.feed (event_id, event, type, course_id, lesson_id, stepik_user_id, user_id) values
+    insert into accounts.event_log (event_id, event, type, course_id, lesson_id, stepik_user_id, user_id) values
       ('018f3c6e-0000-7000-8000-000000000001', '{}', 'student_enrolled', 5, null, 900, null),
       ('018f3c6e-0000-7000-8000-000000000002', '{}', 'lesson_passed', 5, 502, 900, null),
       ('018f3c6e-0000-7000-8000-000000000003', '{}', 'lesson_passed', 5, 501, 901, null),

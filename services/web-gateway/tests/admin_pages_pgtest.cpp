@@ -435,12 +435,12 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
             s.b.post("/lessons/501/watch", {{"csrf", s.b.csrf()}, {"course", "5"}, {"part", "1"}}).status ==
             303);
         const auto asked = s.b.get("/lessons/501?course=5");
-        CHECK(s.g.count_rows("accounts.watched") == (i == 0 ? 0 : 1));
+        CHECK(s.g.count_rows("accounts.lesson_views") == (i == 0 ? 0 : 1));
         const auto from = asked.text.find("/play/");
         REQUIRE(from != std::string::npos);
         CHECK(s.b.get(asked.text.substr(from, 70), {{"Sec-Fetch-Dest", "iframe"}}).status == 302);
     }
-    CHECK(s.g.query_value("select plays from accounts.watched where user_id = '" + s.anna + "'") == "2");
+    CHECK(s.g.query_value("select plays from accounts.lesson_views where user_id = '" + s.anna + "'") == "2");
     CHECK(s.b.get("/profile/data").contains("\"plays\": 2"));
     const auto after = s.support.get("/admin/analytics?course=5");
     CHECK_FALSE(after.contains("unlocked for 2 people, no views"));
@@ -462,7 +462,7 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
 
     // The views of an unenrolled student are not counted.
     REQUIRE(s.b.post("/profile/delete", {{"csrf", s.b.csrf()}, {"email", "anna@example.org"}}).status == 200);
-    CHECK(s.g.count_rows("accounts.watched") == 0);
+    CHECK(s.g.count_rows("accounts.lesson_views") == 0);
 }
 
 TEST_CASE("analytics name the three lessons at which most students stop, and compare cohorts")

@@ -570,7 +570,7 @@ TEST_CASE("a stream by a key shows its owner's courses, and ends when the key do
     api_keys_fixture o;
     const auto key = o.create_api_key(o.clara, {"read"});
     const auto append = [&](int course) {
-        o.g.sql("insert into accounts.feed (event_id, type, course_id, event) select id, 'grant_issued', " +
+        o.g.sql("insert into accounts.event_log (event_id, type, course_id, event) select id, 'grant_issued', " +
                 std::to_string(course) +
                 ", jsonb_build_object('id', id, 'type', 'grant_issued', 'data', "
                 "jsonb_build_object('course_id', " +

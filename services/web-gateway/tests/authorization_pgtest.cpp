@@ -471,7 +471,7 @@ TEST_CASE("requests that were denied to others succeed for an authorized user", 
         // reads only the audit rows of their own course.
         if (page.header("Content-Disposition").starts_with("attachment"))
             CHECK(s.g.count_rows("accounts.audit_log where what like '%.download'") ==
-                  (route == "GET /admin/students/csv" ? s.g.count_rows("catalog.v_course_heads") : 1));
+                  (route == "GET /admin/students/csv" ? s.g.count_rows("catalog.v_course_titles") : 1));
     }
     CHECK(send_attempt(s.b, "POST", attempts.at("POST /profile/delete"), anna_csrf).status == 200);
 }

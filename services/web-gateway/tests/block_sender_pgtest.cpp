@@ -10,7 +10,7 @@ TEST_CASE("the link in a notification blocks its sender by a button, without a s
     const std::string token = "7d444840-9dc0-41d1-b245-5ffdce74fad2";
     s.g.sql(
         "with u as (insert into accounts.users (id, email) values (gen_random_uuid(), 'v@example.org') returning id)"
-        " insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted, token)"
+        " insert into telegram.unsolicited_notifications (user_id, fact, course_id, senders, is_offer, is_counted, token)"
         " select id, 'guest/course/5', 5, '{user/bob,course/5}', true, true, '" +
         token + "' from u");
     auto b = s.new_browser();
@@ -19,8 +19,8 @@ TEST_CASE("the link in a notification blocks its sender by a button, without a s
         CHECK(b.get("/block-sender?token=" + wrong).status == 404);
         CHECK(b.post("/block-sender", {{"token", wrong}}).status == 404);
     }
-    CHECK(s.g.count_rows("accounts.v_refused_senders") == 0);
+    CHECK(s.g.count_rows("accounts.v_blocked_senders") == 0);
     for (int i = 0; i < 2; ++i)
         CHECK(b.post("/block-sender", {{"token", token}}).status == 200);
-    CHECK(s.g.count_rows("accounts.v_refused_senders") == 2);
+    CHECK(s.g.count_rows("accounts.v_blocked_senders") == 2);
 }

@@ -38,13 +38,13 @@ struct contact_fixture : classroom
       select id, id, 'transfer', '{}', '{RUB}', '1 day', id from fixture.shops;
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, state)
       select id, course, title, now() - interval '3 h', now() - interval '1 h', 'UTC', false, 'announced' from fixture.shops;
-    insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount)
+    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount)
       select id, id, course, 1, 'Stalls', 'RUB', 0 from fixture.shops;
-    insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names) select id, id, '', uuid_send(id), true from fixture.shops;
+    insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names) select id, id, '', uuid_send(id), true from fixture.shops;
     insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
       select id, course, title, 1, 60, 1, 0 from fixture.shops;
     insert into telegram.channels (channel_id, bot, chat_id, kind, title, course_id) select id, 'main', -course, 'channel', title, course from fixture.shops;
-    insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)
+    insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)
       select id, array[course], 'en', title, '', '', '' from fixture.shops;
     insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)
       select id, course, title, 1, 1, 1, 1, 0 from fixture.shops;
@@ -90,12 +90,12 @@ struct contact_fixture : classroom
         add_ticket(anna, course, anna);
         join_channel(anna, course);
         add(anna, course, R"(
-    insert into billing.waiting (product_id, user_id, quantity, currency) select id, :person, 1, 'RUB' from :shop;
+    insert into billing.waitlist_entries (product_id, user_id, quantity, currency) select id, :person, 1, 'RUB' from :shop;
     insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day) select id, id, id, :person, current_date from :shop;
     insert into guests.guests (guest_id, course_id, email, user_id) select id, course, 'anna@example.org', :person from :shop;
     insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at) select id, id, :person, id, 'issued', now() from :shop;
-    insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at) select id, id, :person, '[]', 1, now() from :shop;
-    insert into rewards.purchases (purchase_id, bot, user_id, courses, occasion_at, gift_id, emoji, stars, state)
+    insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at) select id, id, :person, '[]', 1, now() from :shop;
+    insert into rewards.gift_purchases (purchase_id, bot, user_id, courses, occasion_at, gift_id, emoji, stars, state)
       select id, 'bot' || course, :person, array[course], now(), '1', title, 15, 'done' from :shop;
     insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id, outcome) select id, 1, 0, :person, 'sent' from :shop;
     insert into accounts.questions (question_id, user_id, course_id, bot) select id, :person, course, '' from :shop;
@@ -202,7 +202,7 @@ TEST_CASE("a person's own action makes a contact, and gives the author no power 
     SECTION("watching the gift")
     {
         c.add(c.nina, 5,
-            "insert into accounts.watched (course_id, lesson_id, user_id) values (5, 501, :person)");
+            "insert into accounts.lesson_views (course_id, lesson_id, user_id) values (5, 501, :person)");
     }
     SECTION("an unpaid order")
     {

@@ -627,7 +627,7 @@ TEST_CASE("the course page shows lessons, sync status and request rates, and sav
     CHECK(o.g.database_snapshot() == before);
     CHECK(settings("30", "2080-06-30", asked.hidden_field("closes_earlier_for")).header("Location") ==
           "/admin/courses/5?done=settings");
-    o.g.sql("insert into fixture.v_ends_to_follow values (5, 90000)");
+    o.g.sql("insert into fixture.v_pending_expiry_updates values (5, 90000)");
     const auto follows = o.at.get("/admin/courses/5");
     CHECK(follows.contains(
         "<strong>5 h</strong> until the new expiry date is fully synced to Boomstream; 90,000 remaining"));

@@ -78,7 +78,7 @@ TEST_CASE("stored responses, staff sign-in links and sessions are limited")
     };
     CHECK(change("first").status == 200);
     c.g.sql(
-        "insert into accounts.kept_answers (who, key, route, body_hash, status, answer_box) values ('user/" +
+        "insert into accounts.idempotency_keys (who, key, route, body_hash, status, answer_box) values ('user/" +
         c.anna + "', 'large', '', '', 200, repeat('a', 20000000)::bytea)");
     CHECK(change("second").contains("limit_reached"));
     CHECK(change("first").header("Idempotent-Replayed") == "true");
@@ -92,7 +92,7 @@ TEST_CASE("stored responses, staff sign-in links and sessions are limited")
     };
     const auto link_for_anna = [&](db::transaction& tx) { require_sign_in_link_quota(tx, by, anna); };
     CHECK(error_message_of(c, link_for_anna).empty());
-    c.g.sql("insert into accounts.refused_senders values ('" + c.anna + "', '" + by.who + "')");
+    c.g.sql("insert into accounts.blocked_senders values ('" + c.anna + "', '" + by.who + "')");
     CHECK_FALSE(error_message_of(c, link_for_anna).empty());
     add_audit_rows(c, "sign_in_link.create", "'user/" + base::to_string(boris) + "'", 10);
     CHECK_FALSE(error_message_of(c, link_for_boris).empty());

@@ -125,7 +125,7 @@ TEST_CASE("without an enrolment, progress counts the lessons that were watched t
     c.g.sql(R"(
     delete from fixture.v_enrolments; delete from fixture.v_lesson_state;
     insert into fixture.v_entitlements select 'shop', id, 5, null, now(), null, 'order' from accounts.users where stepik_user_id = 900;
-    insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at)
+    insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at)
       select user_id, 5, n, 1, case when n <> 502 then now() end from fixture.v_entitlements, generate_series(501, 503) n)");
     const auto count_in_lists = [&] {
         return c.g.query_value(
@@ -154,7 +154,7 @@ TEST_CASE("the purchase prompt appears once with a shop button, and not for earl
     c.sign_in();
     c.set_grant(501, "confirmed", "now() - interval '2 days'");
     c.g.sql(
-        "delete from fixture.v_grants where lesson_id <> 501; insert into accounts.watching"
+        "delete from fixture.v_grants where lesson_id <> 501; insert into accounts.playback_positions"
         " (user_id, course_id, lesson_id, part, ended_at) select id, 5, 501, 1, now() from accounts.users where"
         " email = 'anna@example.org';"
         "insert into fixture.v_reserved_courses values ('shop', 5, now() - interval '1 year', '/shop?course=5')");
@@ -189,7 +189,7 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     classroom c;
     c.sign_in();
     const auto watch = [&](int lesson) {
-        c.g.sql("insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at) values ('" +
+        c.g.sql("insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) values ('" +
                 c.anna + "', 5, " + std::to_string(lesson) + ", 1, now())");
     };
     const auto marks = [&](int lesson) {

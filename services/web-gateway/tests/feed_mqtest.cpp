@@ -63,7 +63,7 @@ TEST_CASE("whatever is published ends in the event log once")
         [&](events::message_context& context) { return handler.handle(context); });
     amqp::consumer consumer(loop.get_executor(), broker.settings(), topology, subscriptions, publisher);
 
-    const auto recorded = [&] { return database.query_number("select count(*) from accounts.feed"); };
+    const auto recorded = [&] { return database.query_number("select count(*) from accounts.event_log"); };
     auto run = [&]() -> async::task<void> {
         co_await pool.start();
         co_await publisher.start();

@@ -84,10 +84,10 @@ TEST_CASE("an event is recorded in full, with its lookup keys")
     issued.wanted_at = issued.confirmed_at = base::now();
     const auto e = events::wrap("boomstream-grant", issued);
     CHECK(r.deliver({e}) == std::vector<std::string>{"ack"});
-    const auto event = nlohmann::json::parse(r.query_value("select event::text from accounts.v_feed"));
+    const auto event = nlohmann::json::parse(r.query_value("select event::text from accounts.v_event_log"));
     CHECK(event == nlohmann::json::parse(e.serialize()));
     CHECK(r.query_value("select concat_ws(' ', type, course_id, lesson_id, stepik_user_id, user_id) from "
-                        "accounts.feed") == "grant_issued 5 501 900 " + base::to_string(issued.user_id));
+                        "accounts.event_log") == "grant_issued 5 501 900 " + base::to_string(issued.user_id));
 }
 
 TEST_CASE("an event of an unknown type is kept too")
@@ -100,7 +100,7 @@ TEST_CASE("an event of an unknown type is kept too")
     auto list = lesson_passed_event(2);
     list.data = "[1, 2]";
     CHECK(r.deliver({e, list}) == std::vector<std::string>{"ack", "ack"});
-    CHECK(r.query_value("select count(*) from accounts.feed where course_id is null and user_id is null") ==
+    CHECK(r.query_value("select count(*) from accounts.event_log where course_id is null and user_id is null") ==
           "2");
 }
 
@@ -110,7 +110,7 @@ TEST_CASE("a message delivered again is one row")
     const auto e = lesson_passed_event(1);
     CHECK(r.deliver({e, e}) == std::vector<std::string>{"ack", "ack"});
     CHECK(r.deliver({e}) == std::vector<std::string>{"ack"});
-    CHECK(r.query_value("select count(*) from accounts.feed") == "1");
+    CHECK(r.query_value("select count(*) from accounts.event_log") == "1");
 }
 
 TEST_CASE("many messages share few transactions and keep their order")
@@ -120,11 +120,11 @@ TEST_CASE("many messages share few transactions and keep their order")
     for (int lesson = 1; lesson <= 500; ++lesson)
         many.push_back(lesson_passed_event(lesson));
     CHECK(r.deliver(many) == std::vector<std::string>(500, "ack"));
-    CHECK(r.query_value("select count(*) from accounts.feed") == "500");
-    CHECK(std::stoi(r.query_value("select count(distinct xid) from accounts.feed")) <= 10);
+    CHECK(r.query_value("select count(*) from accounts.event_log") == "500");
+    CHECK(std::stoi(r.query_value("select count(distinct xid) from accounts.event_log")) <= 10);
     CHECK(r.query_value(R"(
     select bool_and(lesson_id = nth) from (select lesson_id, row_number() over (order by xid, seq) as nth
-      from accounts.feed) ordered)") == "t");
+      from accounts.event_log) ordered)") == "t");
 }
 
 TEST_CASE("an event that can't be stored is dead-lettered, and those beside it are recorded")
@@ -136,13 +136,13 @@ TEST_CASE("an event that can't be stored is dead-lettered, and those beside it a
     CHECK(verdicts[0] == "ack");
     CHECK(verdicts[1].starts_with("dead_letter"));
     CHECK(verdicts[2] == "ack");
-    CHECK(r.query_value("select count(*) from accounts.feed") == "2");
+    CHECK(r.query_value("select count(*) from accounts.event_log") == "2");
 }
 
 TEST_CASE("one event that the database rejects does not fail its batch")
 {
     feed_fixture r;
-    r.owner().execute_plain("alter table accounts.feed add constraint test check (lesson_id <> 2)");
+    r.owner().execute_plain("alter table accounts.event_log add constraint test check (lesson_id <> 2)");
     std::vector<std::string> outcomes(3);
     async::task_group gate(r.loop.get_executor());
     auto all = [&]() -> async::task<void> {
@@ -179,5 +179,5 @@ TEST_CASE("while the database is down messages are handed back, and later record
           std::vector<std::string>{"dependency_down", "dependency_down"});
     r.owner().execute_plain("grant connect on database " + name + " to " + role);
     CHECK(testkit::eventually(std::chrono::seconds(20), [&] { return r.deliver({e})[0] == "ack"; }));
-    CHECK(r.query_value("select count(*) from accounts.feed") == "1");
+    CHECK(r.query_value("select count(*) from accounts.event_log") == "1");
 }

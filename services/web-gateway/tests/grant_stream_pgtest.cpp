@@ -44,7 +44,7 @@ struct late_writer
     {
         const auto e = lesson_passed_event(5, lesson);
         session.execute_plain(
-            "begin; insert into accounts.feed (event_id, event, type, course_id) values ('" +
+            "begin; insert into accounts.event_log (event_id, event, type, course_id) values ('" +
             base::to_string(e.id) + "', '" + e.serialize() + "', 'lesson_passed', 5)");
     }
     void commit() { session.execute_plain("NOTIFY feed; COMMIT"); }
@@ -370,12 +370,12 @@ TEST_CASE("a stream starts at a time of the past when asked to")
     auto watch = [&]() -> async::task<void> {
         co_await append_event(g, lesson_passed_event(5, 1));
         co_await append_event(g, lesson_passed_event(5, 2));
-        g.sql("update accounts.feed set recorded_at = '2026-01-01' where lesson_id = 1;"
-              "update accounts.feed set recorded_at = '2026-01-03' where lesson_id = 2");
+        g.sql("update accounts.event_log set recorded_at = '2026-01-01' where lesson_id = 1;"
+              "update accounts.event_log set recorded_at = '2026-01-03' where lesson_id = 2");
         // While a transaction runs that is older, also another test's, it may be one that commits late.
         co_await testkit::eventually_async(20s, [&] {
             return g.query_value(
-                       "select count(*) from accounts.feed where xid >= pg_snapshot_xmin(pg_current_snapshot())") ==
+                       "select count(*) from accounts.event_log where xid >= pg_snapshot_xmin(pg_current_snapshot())") ==
                    "0";
         });
         sse_client stream(g.executor(), g.port());

@@ -70,7 +70,7 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
 TEST_CASE("the device limit is shown to the student and staff, and one button raises it")
 {
     classroom c;
-    c.g.sql("insert into fixture.v_used_up values ('" + c.anna + "', 5, 'SAAAAAAAA', now(), false)");
+    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna + "', 5, 'SAAAAAAAA', now(), false)");
     c.sign_in();
     const auto lesson = c.b.get("/lessons/501?course=5");
     CHECK(lesson.contains("It plays only on devices you have already used"));
@@ -148,10 +148,10 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
         200);
     c.g.add_user("other@example.net");
     c.g.sql(R"(
-    insert into fixture.v_foreign_buyers values
+    insert into fixture.v_external_buyers values
       ('00000000-0000-7000-8000-000000000001', 5, 'SAAAAAAAA', 'Anna@example.org', null, false, now()),
       ('00000000-0000-7000-8000-000000000002', 5, 'SBBBBBBBB', 'other@example.net', now(), false, now());
-    insert into fixture.v_findings values (5, 'foreign_buyers', '', 2, '', now()),
+    insert into fixture.v_audit_findings values (5, 'external_buyers', '', 2, '', now()),
       (5, 'codes_shared', '', 7, 'Boomstream returned a different access code from the one sent.', now()))");
     c.sign_in();
     const auto trouble = c.b.get("/admin/problems");

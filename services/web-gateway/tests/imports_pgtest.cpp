@@ -234,12 +234,12 @@ TEST_CASE("invitations are sent once, within the daily limit, and not to people 
         return o.g.count_rows("accounts.mail_queue where kind = 'invitation'");
     };
     const auto next_day = [&] {
-        o.g.sql("update accounts.invitation_letters set sent_at = sent_at - interval '1 day'");
+        o.g.sql("update accounts.invitation_emails set sent_at = sent_at - interval '1 day'");
     };
     o.g.sql(
         "update accounts.users set first_name = 'Clara' where id = '" + o.clara +
         "';"
-        "insert into accounts.refused_senders select id, 'course/5' from accounts.users where email = 'new0@example.org'");
+        "insert into accounts.blocked_senders select id, 'course/5' from accounts.users where email = 'new0@example.org'");
     for (int i = 0; i < 2; ++i)
         CHECK(o.start_import(path + "/emails").status == 303);
     auto emails = mailed();
@@ -459,7 +459,7 @@ TEST_CASE("an import shows the Stepik search result for each unlinked student")
     insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users where email = 'a@example.org';
     insert into fixture.v_email_lookups select id, c, now(), o from accounts.users, (values (5, 'several'), (6, 'not_found'))
       as t (c, o) where email = 'b@example.org';
-    insert into accounts.stepik_finds (user_id, course_id, stepik_user_id, outcome)
+    insert into accounts.stepik_matches (user_id, course_id, stepik_user_id, outcome)
     select id, 5, 900, 'somebody_elses' from accounts.users where email = 'c@example.org';
     insert into fixture.v_email_lookups select id, 5, null, null from accounts.users where email = 'd@example.org')");
     const auto page = o.author.get(path);
@@ -557,5 +557,5 @@ TEST_CASE("only the operator declares imported IDs verified")
     CHECK(o.g.count_rows("accounts.users where telegram_id is not null or google_sub is not null") == 0);
     // One transaction has written the account and its expiry.
     CHECK(o.g.count_rows(
-              "accounts.student_ends e join accounts.users u on u.id = e.user_id and u.xmin = e.xmin") == 1);
+              "accounts.student_expiries e join accounts.users u on u.id = e.user_id and u.xmin = e.xmin") == 1);
 }

@@ -106,7 +106,7 @@ TEST_CASE("a reconnecting page is notified at once, but only if it missed a chan
         co_await c.log_event(live_page_fixture::passed_event(900));
         const auto live = co_await other.next_event(20s); // it is not in progress any more
         REQUIRE(live);
-        c.g.sql("update accounts.feed set recorded_at = now() - interval '1 minute'");
+        c.g.sql("update accounts.event_log set recorded_at = now() - interval '1 minute'");
         sse_client back(c.g.executor(), c.g.port());
         co_await back.open("/dashboard/updates?age=90", c.cookie_header());
         const auto missed = co_await back.next_event(20s);
@@ -195,11 +195,11 @@ TEST_CASE("online students are published to other daemons")
 {
     live_page_fixture c;
     auto watch = [&]() -> async::task<void> {
-        CHECK(c.g.count_rows("accounts.v_lookers") == 0);
+        CHECK(c.g.count_rows("accounts.v_online_students") == 0);
         sse_client stream(c.g.executor(), c.g.port());
         co_await c.open_quiet_stream(stream, "/dashboard/updates", c.cookie_header());
         const bool is_notified = co_await testkit::eventually_async(
-            20s, [&] { return c.g.query_value("select stepik_user_id from accounts.v_lookers") == "900"; });
+            20s, [&] { return c.g.query_value("select stepik_user_id from accounts.v_online_students") == "900"; });
         CHECK(is_notified);
         stream.close();
     };

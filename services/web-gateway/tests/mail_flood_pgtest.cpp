@@ -88,7 +88,7 @@ TEST_CASE_METHOD(flooded_site, "after a flood of every route, a known student's 
     CHECK(g.count_rows("accounts.mail_queue") == 20 + 12 + 10 + 12);
     send_all_that_may_go();
     CHECK(server.emails().size() == 6);
-    CHECK(g.query_value("select n from catalog.v_faults where kind = 'email_budget'") == "48");
+    CHECK(g.query_value("select n from catalog.v_problems where kind = 'email_budget'") == "48");
 
     CHECK(request_email("/login/email", "nobody@example.org") == 303);
     CHECK(request_email("/login/email", "anna@example.org") == 303);

@@ -142,12 +142,12 @@ TEST_CASE("the results of a bulk revocation do not flood the timeline")
     REQUIRE(c.clara.post(c.student_path("/lessons"), c.action_form("close", {{"all", "on"}, {"sure", "on"}}))
                 .status == 303);
     c.g.sql(R"(
-    insert into accounts.feed (event_id, event, type, course_id, lesson_id, user_id, recorded_at)
+    insert into accounts.event_log (event_id, event, type, course_id, lesson_id, user_id, recorded_at)
       select gen_random_uuid(), jsonb_build_object('data', jsonb_build_object('request_id', request_id)),
         'grant_revoke_requested', 5, lesson_id, user_id, now() from accounts.requests
       union all select gen_random_uuid(), '{"data": {"reason": "cheated, no trust"}}', 'grant_revoked', 5,
         lesson_id, user_id, now() from accounts.requests;
-    insert into accounts.feed (event_id, event, type, course_id, lesson_id, user_id, recorded_at)
+    insert into accounts.event_log (event_id, event, type, course_id, lesson_id, user_id, recorded_at)
       select gen_random_uuid(), '{}', 'grant_issued', 5, 501, user_id, now() - interval '1 day'
       from accounts.requests limit 1)");
     const auto timeline = c.g.call("GET", "/v1/users/" + c.anna + "/timeline");

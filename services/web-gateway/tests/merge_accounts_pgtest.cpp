@@ -143,7 +143,7 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
 
     const fields sure{{"csrf", clara.csrf()}, {"once", page.hidden_field("once")},
         {"from", page.hidden_field("from")}, {"reason", "one person"}};
-    s.g.sql("insert into accounts.watched (course_id, lesson_id, user_id, plays) values (5, 501, '" + id +
+    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, plays) values (5, 501, '" + id +
             "', 2), (5, 501, '" + s.anna + "', 3), (5, 502, '" + s.anna + "', 4)");
     for (int i = 0; i < 2; ++i) // sent twice
         CHECK(clara.post("/admin/students/" + id + "/merge", sure).header("Location") ==
@@ -165,10 +165,10 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(asked("revoke", s.anna) == "501 502");
     CHECK(s.g.count_rows("accounts.audit_log where what = 'user.merge'") == 2);
     CHECK(s.g.query_value(
-              "select joined_to from accounts.v_joined_accounts where user_id = '" + s.anna + "'") == id);
+              "select joined_to from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);
     CHECK(
         s.g.query_value("select string_agg(plays_of_stayed || '+' || plays_of_joined, ' ' order by lesson_id)"
-                        " from accounts.v_joined_plays") == "2+3 0+4");
+                        " from accounts.v_merged_plays") == "2+3 0+4");
 }
 
 TEST_CASE("an author loses access to an account once a used account is merged into it")

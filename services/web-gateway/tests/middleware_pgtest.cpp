@@ -79,7 +79,7 @@ TEST_CASE("a write with an idempotency key happens once and both callers get the
     CHECK(g.count_events("account_linked") == 1);
     // The stored response holds a code: it is encrypted.
     CHECK(g.query_value("select position(convert_to('" + first.at("/boom_code") +
-                        "', 'UTF8') in answer_box) from accounts.kept_answers") == "0");
+                        "', 'UTF8') in answer_box) from accounts.idempotency_keys") == "0");
 
     SECTION("another body or route under the same key is rejected")
     {
@@ -96,7 +96,7 @@ TEST_CASE("a write with an idempotency key happens once and both callers get the
     }
     SECTION("after a day the key is free again")
     {
-        g.sql("update accounts.kept_answers set created_at = now() - interval '25 hours'");
+        g.sql("update accounts.idempotency_keys set created_at = now() - interval '25 hours'");
         CHECK(g.call("POST", "/v1/users", R"({"email": "b@example.org"})", {{"Idempotency-Key", "one"}})
                   .status == 201);
     }
@@ -108,7 +108,7 @@ TEST_CASE("a refused write does not use up its idempotency key")
     g.add_user("anna@example.org");
     const std::vector<std::pair<std::string, std::string>> key{{"Idempotency-Key", "one"}};
     CHECK(g.call("POST", "/v1/users", R"({"email": "anna@example.org"})", key).status == 409);
-    CHECK(g.count_rows("accounts.kept_answers") == 0);
+    CHECK(g.count_rows("accounts.idempotency_keys") == 0);
     CHECK(g.call("POST", "/v1/users", R"({"email": "boris@example.org"})", key).status == 201);
 }
 
@@ -184,16 +184,16 @@ TEST_CASE("the purge removes only expired rows")
 {
     running_gateway g;
     g.sql(R"(
-    insert into accounts.feed (event_id, event, type, recorded_at) values
+    insert into accounts.event_log (event_id, event, type, recorded_at) values
       (gen_random_uuid(), '{}', 'old', now() - interval '31 days'),
       (gen_random_uuid(), '{}', 'young', now() - interval '29 days');
     insert into accounts.requests (request_id, kind, course_id, actor, requested_at) values
       (gen_random_uuid(), 'sync', 1, 'old', now() - interval '31 days'),
       (gen_random_uuid(), 'sync', 1, 'young', now());
-    insert into accounts.kept_answers (who, key, route, body_hash, created_at) values
+    insert into accounts.idempotency_keys (who, key, route, body_hash, created_at) values
       ('a', 'old', 'r', '', now() - interval '25 hours'), ('a', 'young', 'r', '', now());)");
     g.run([&]() -> async::task<void> { co_await purge_expired_rows(g.db()); });
-    CHECK(g.query_value("select string_agg(type, ',') from accounts.feed") == "young");
+    CHECK(g.query_value("select string_agg(type, ',') from accounts.event_log") == "young");
     CHECK(g.query_value("select string_agg(actor, ',') from accounts.requests") == "young");
-    CHECK(g.query_value("select string_agg(key, ',') from accounts.kept_answers") == "young");
+    CHECK(g.query_value("select string_agg(key, ',') from accounts.idempotency_keys") == "young");
 }

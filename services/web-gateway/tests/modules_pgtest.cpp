@@ -80,12 +80,12 @@ TEST_CASE("the dashboard links to the next step towards a certificate", "[module
     c.sign_in();
     CHECK_FALSE(c.dashboard().contains("certificate"));
     c.g.sql(R"(
-    insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since)
+    insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since)
       values (gen_random_uuid(), '{5}', 'en', 'Python', '', 'Boris', '', true, now()))");
     CHECK(c.dashboard().contains("href=\"/certificates\">View requirements<"));
     c.g.sql(R"(
     insert into rewards.certificates (certificate_id, design_id, user_id, code, state, missing, earned_at)
-      select id, design_id, id, 'ABCDEFGHJKMN', 'earned', '{name}', now() from rewards.designs, accounts.users)");
+      select id, design_id, id, 'ABCDEFGHJKMN', 'earned', '{name}', now() from rewards.certificate_templates, accounts.users)");
     CHECK(c.dashboard().contains("href=\"/certificates\">Get certificate<"));
     c.g.sql(
         "update rewards.certificates set state = 'issued', missing = '{}', issued_at = now(), version = 1");

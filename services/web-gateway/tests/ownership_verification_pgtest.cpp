@@ -213,17 +213,17 @@ TEST_CASE("an author is signed out of an account when its owner verifies any ide
         REQUIRE(s.link("google", bob, "bob").status == 303);
     CHECK(s.link_via_bot(shares_phone).error_summary() ==
           "404 proof_not_found phone"); // no proof claims it any more
-    s.g.sql("insert into accounts.watched (course_id, lesson_id, user_id) values (6, 501, '" + trap + "')");
+    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id) values (6, 501, '" + trap + "')");
 
     auto vera = s.new_browser();
     REQUIRE(s.try_sign_in_link(vera, s.sign_in_link_from_bob(trap)));
-    CHECK(s.g.count_rows("accounts.v_lent_sessions") ==
+    CHECK(s.g.count_rows("accounts.v_delegated_sessions") ==
           (how == "code" ? 2 : 1)); // billing sells nothing of Alice's there
     CHECK(vera.post("/profile/api-keys", {{"csrf", vera.csrf()}})
             .header("Location")
             .starts_with("/profile/sign-in-methods"));
     REQUIRE(s.link("telegram", vera, "vera").status == 303);
-    CHECK(s.g.count_rows("accounts.v_lent_sessions") == 0);
+    CHECK(s.g.count_rows("accounts.v_delegated_sessions") == 0);
     CHECK_FALSE(bob.is_signed_in());
     CHECK_FALSE(s.try_email_sign_in(bob, "mine@bob.example"));
     CHECK(s.sign_in("google", bob, "bob").status == 403);
@@ -265,7 +265,7 @@ TEST_CASE("verifying a phone merges the unclaimed accounts that have it", "[with
     const auto late =
         s.create_student_as("bob", "late@bob.example", phone); // she was not asked about this one
     CHECK(s.confirm_link(asked).at("/user_id") == bobs);
-    CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") == alices);
+    CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") == alices);
     CHECK(s.g.count_rows(
               "accounts.requests where kind = 'grant' and course_id = 5 and user_id = '" + bobs + "'") == 1);
     CHECK(s.post_as_bob("/admin/students/" + bobs + "/sign-in-link").status ==
@@ -304,7 +304,7 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
         });
     };
     minute_passes();
-    CHECK(s.g.count_rows("accounts.v_joined_accounts") == 0); // an ordinary sign-in shows her to nobody
+    CHECK(s.g.count_rows("accounts.v_merged_accounts") == 0); // an ordinary sign-in shows her to nobody
     CHECK(s.g.query_value("select proved_at from accounts.v_emails where user_id = '" + id + "'") ==
           proved_at); // guests
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + id +
@@ -313,7 +313,7 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
         minute_passes();
     else
         REQUIRE(s.try_email_sign_in(again, "vera@example.org"));
-    CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") ==
+    CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") ==
           invitation);
     CHECK(s.g.count_rows("accounts.requests where kind = 'grant' and user_id = '" + id + "'") == 1);
     CHECK(s.g.query_value("select concat(stepik_user_id, phone) from accounts.users where id = '" + id + "'")
@@ -329,7 +329,7 @@ TEST_CASE("the first verification of an email address accepts its invitations", 
     auto vera = s.new_browser();
     REQUIRE(s.try_email_sign_in(vera, "vera@example.org"));
     CHECK(s.session_user_id(vera) == first);
-    CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") == second);
+    CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") == second);
 }
 
 TEST_CASE(
@@ -378,14 +378,14 @@ TEST_CASE("a Stepik id that an author noted gives no power over the account unti
               (expected ? 200 : 403));
         CHECK(s.post_as_bob("/admin/students/" + id + "/sign-in-link").status == (expected ? 200 : 403));
     };
-    s.g.sql("insert into accounts.watched (course_id, lesson_id, user_id, first_at, last_at, plays)"
+    s.g.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, first_at, last_at, plays)"
             " values (6, 501, '" +
             id + "', now(), now(), 1)"); // Bob, with the access code
     auto vera = s.new_browser();
     REQUIRE(s.try_email_sign_in(vera, "vera@example.org"));
     REQUIRE(s.link("telegram", vera, "vera").status == 303);
     has_power(false);
-    s.g.sql("update accounts.watched set last_at = now()");
+    s.g.sql("update accounts.lesson_views set last_at = now()");
     has_power(true);
 }
 

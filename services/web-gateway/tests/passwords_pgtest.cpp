@@ -339,7 +339,7 @@ TEST_CASE("a password can be removed unless it is the only sign-in method")
     m.g.set_up_providers(methods);
     CHECK(b.post("/profile/password/remove", {{"csrf", b.csrf()}}).status == 303);
     CHECK(m.g.count_rows("accounts.password_hashes") == 0);
-    CHECK(m.g.query_value("select changes->-1->>'text' from accounts.way_in_notices") == "Password removed");
+    CHECK(m.g.query_value("select changes->-1->>'text' from accounts.security_alerts") == "Password removed");
     CHECK(b.get("/profile").status == 302); // it was a session by that password
     browser again(m.g);
     CHECK(passwords_fixture::sign_in_by_password(again, "anna@example.org", "correct horse battery").status ==

@@ -132,14 +132,14 @@ TEST_CASE("a sign-in method change is reported at once, and changes soon after a
     CHECK(make_key("first") == 200);
     CHECK(make_key("second") == 200);
     CHECK(next_security_alert(c.g).empty()); // some seconds for what belongs together
-    c.g.sql("update accounts.way_in_notices set due_at = now()");
+    c.g.sql("update accounts.security_alerts set due_at = now()");
     CHECK(next_security_alert(c.g) == "API key created: first\nAPI key created: second\n");
 
     CHECK(make_key("third") == 200);
     CHECK(
         c.g.count_rows(
-            "accounts.way_in_notices where told_at is null and due_at > now() + interval '9 minutes'") == 1);
-    c.g.sql("update accounts.way_in_notices set due_at = now()");
+            "accounts.security_alerts where told_at is null and due_at > now() + interval '9 minutes'") == 1);
+    c.g.sql("update accounts.security_alerts set due_at = now()");
     CHECK(next_security_alert(c.g) == "API key created: third\n");
     CHECK(next_security_alert(c.g).empty());
 }
@@ -153,15 +153,15 @@ TEST_CASE("a new user is not alerted about the first sign-in method, but about e
     REQUIRE(
         c.b.post("/profile/password", {{"csrf", c.b.csrf()}, {"password", first}, {"again", first}}).status ==
         303);
-    CHECK(c.g.count_rows("accounts.way_in_notices") == 0);
+    CHECK(c.g.count_rows("accounts.security_alerts") == 0);
     REQUIRE(c.b.post("/profile/password",
                    {{"csrf", c.b.csrf()}, {"now", first}, {"password", second}, {"again", second}})
                 .status == 303);
-    CHECK(c.g.query_value("select changes->0->>'text' from accounts.way_in_notices") == "Password changed");
+    CHECK(c.g.query_value("select changes->0->>'text' from accounts.security_alerts") == "Password changed");
     // Without email, the bot alerts the previously linked Telegram account.
-    c.g.sql("update accounts.way_in_notices set due_at = now(), telegram_id = 77");
+    c.g.sql("update accounts.security_alerts set due_at = now(), telegram_id = 77");
     CHECK(next_security_alert(c.g).empty());
-    CHECK(c.g.query_value("select telegram_id from accounts.v_way_in_notices") == "77");
+    CHECK(c.g.query_value("select telegram_id from accounts.v_security_alerts") == "77");
 }
 
 TEST_CASE("signing out everywhere lists other credentials and revokes the unselected ones")

@@ -58,7 +58,7 @@ create table fixture.v_lesson_decision (user_id uuid, course_id bigint, lesson_i
     detail text, decided_at timestamptz, closed_by text, close_reason text, granted_by text, grant_reason text);
 create table fixture.v_provider_health (course_id bigint, ok boolean, problem text, last_ok_at timestamptz, circuit text,
     rate_per_second double precision, waiting_fresh int, waiting_backfill int, reasons jsonb);
-create table fixture.v_ends_to_follow (course_id bigint, waiting int);
+create table fixture.v_pending_expiry_updates (course_id bigint, waiting int);
 create table fixture.v_audits (request_id uuid, course_id bigint, dry_run boolean, state text, missing int, extra int,
     wrong_end int, repaired int, started_at timestamptz, finished_at timestamptz, findings jsonb,
     detail text);
@@ -66,16 +66,16 @@ create table fixture.v_requests (request_id uuid, kind text, user_id uuid, cours
     detail text, at timestamptz, requested_at timestamptz, for_student text);
 create table fixture.v_buyer_requests (request_id uuid, user_id uuid, course_id bigint, state text, detail text,
     at timestamptz);
-create table fixture.v_foreign_buyers (foreign_id uuid, course_id bigint, subscription_code text, email text,
+create table fixture.v_external_buyers (foreign_id uuid, course_id bigint, subscription_code text, email text,
     ends_at timestamptz, left_alone boolean, found_at timestamptz);
-create table fixture.v_used_up (user_id uuid, course_id bigint, subscription_code text, used_up_at timestamptz,
+create table fixture.v_exhausted_activations (user_id uuid, course_id bigint, subscription_code text, used_up_at timestamptz,
     renew boolean, boom_media text);
-create table fixture.v_findings (course_id bigint, kind text, subscription_code text, buyers int, detail text,
+create table fixture.v_audit_findings (course_id bigint, kind text, subscription_code text, buyers int, detail text,
     since timestamptz);
 create table fixture.v_waiting_calls (course_id bigint, to_open int, to_close int, to_change int);
 create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_box bytea, boom_media text);
 create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid);
-create table fixture.v_group_moves (course_id bigint, students int, waiting int, is_stopped boolean);
+create table fixture.v_group_migrations (course_id bigint, students int, waiting int, is_stopped boolean);
 create table fixture.v_free_video_problems (course_id bigint, lesson_id bigint, boom_media text, position int,
     problem text, detail text);
 create table fixture.v_free_lessons (course_id bigint, lesson_id bigint);
@@ -398,7 +398,7 @@ std::string running_gateway::database_snapshot()
 {
     std::string out;
     for (const auto* table : {"accounts.users", "accounts.audit_log", "accounts.requests", "accounts.outbox",
-             "accounts.kept_answers", "accounts.user_roles", "accounts.sessions", "accounts.sign_in_failures",
+             "accounts.idempotency_keys", "accounts.user_roles", "accounts.sessions", "accounts.sign_in_failures",
              "accounts.play_links", "accounts.sign_in_links", "accounts.email_links",
              "accounts.telegram_links", "accounts.telegram_codes", "catalog.courses", "catalog.subscriptions",
              "catalog.lesson_media", "catalog.access_rules", "accounts.team_members",

@@ -79,7 +79,7 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     const auto spare = two_factor_fixture::enable_two_factor(emil, phone, wrong);
     CHECK(emil.get("/login/back").header("Location") == "/admin/students?q=x"); // the original destination
     CHECK(emil.get("/admin/students?q=x").status == 200);
-    CHECK(o.g.query_value("select changes->0->>'text' from accounts.way_in_notices") ==
+    CHECK(o.g.query_value("select changes->0->>'text' from accounts.security_alerts") ==
           "Two-factor authentication enabled");
     CHECK(o.g.count_rows("accounts.recovery_codes c where c::text like '%" + spare + "%'") == 0);
 
@@ -112,14 +112,14 @@ TEST_CASE("second factor attempts are limited, and the owner is notified")
     const auto page = o.b.get("/profile/second-factor");
     const authenticator phone(page);
     two_factor_fixture::enable_two_factor(o.b, phone, page);
-    o.g.sql("delete from accounts.way_in_notices");
+    o.g.sql("delete from accounts.security_alerts");
     auto thief = o.signed_in_browser("anna@example.org");
     for (int i = 0; i < 10; ++i)
         CHECK(two_factor_fixture::submit_code(thief, "00000" + std::to_string(i)).status == 422);
     CHECK(two_factor_fixture::submit_code(thief, phone.code(1)).status == 429);
     CHECK(thief.get("/dashboard").header("Location") == "/login/second-factor");
     CHECK(o.b.get("/dashboard").status == 200);
-    CHECK(o.g.query_value("select changes->0->>'text' from accounts.way_in_notices") ==
+    CHECK(o.g.query_value("select changes->0->>'text' from accounts.security_alerts") ==
           "Someone passed the first sign-in step for your account and tried to guess the two-factor code");
 }
 

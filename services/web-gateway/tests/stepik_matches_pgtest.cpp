@@ -60,7 +60,7 @@ TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an 
     CHECK(simulate_email_match(900).empty()); // the message again
     CHECK(simulate_email_match(901).empty()); // another course knows somebody else by it
     CHECK(linked_stepik_id() == "900");
-    CHECK(query_value("select outcome || ' ' || stepik_user_id from accounts.stepik_finds") == "linked 900");
+    CHECK(query_value("select outcome || ' ' || stepik_user_id from accounts.stepik_matches") == "linked 900");
 }
 
 TEST_CASE_METHOD(roster, "an event links an account only if stepik-sync has recorded the match")
@@ -79,7 +79,7 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
     {
         sql("insert into accounts.users (id, email, stepik_user_id) values (gen_random_uuid(), 'b@example.org', 900)");
         CHECK(simulate_email_match(900) == "somebody_elses");
-        CHECK(query_value("select outcome from accounts.stepik_finds") == "somebody_elses");
+        CHECK(query_value("select outcome from accounts.stepik_matches") == "somebody_elses");
     }
     SECTION("the account has changed since its email was read")
     {
@@ -104,7 +104,7 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
             " found_by) values (6, 900, now(), now(), true, gen_random_uuid())");
         CHECK(simulate_email_match(900) ==
               "linked"); // the outcome does not reveal the other course, and the ID opens nothing there
-        CHECK(query_value("select courses from accounts.v_stepik_notes") == "{5}");
+        CHECK(query_value("select courses from accounts.v_unverified_stepik_ids") == "{5}");
         return;
     }
     SECTION("a staff account")

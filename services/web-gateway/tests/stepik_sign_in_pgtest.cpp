@@ -220,7 +220,7 @@ TEST_CASE("an active account is linked to Stepik after signing in to it in the s
     SECTION("signing in links them")
     {
         REQUIRE(b.sign_in("anna@example.org", "123456789").status == 303);
-        CHECK(s.g.count_rows("accounts.stepik_proofs") == 0);
+        CHECK(s.g.count_rows("accounts.pending_stepik_links") == 0);
         auto phone = s.new_browser();
         CHECK(s.sign_in("stepik", phone, "900").header("Location") == "/dashboard");
         CHECK(s.session_user_id(phone) == id);
@@ -250,7 +250,7 @@ TEST_CASE("an active account is linked to Stepik after signing in to it in the s
     }
     SECTION("after half an hour it is asked for again")
     {
-        s.g.sql("update accounts.stepik_proofs set expires_at = now()");
+        s.g.sql("update accounts.pending_stepik_links set expires_at = now()");
         CHECK_FALSE(b.get("/login").contains("You are signed in to Stepik as"));
         REQUIRE(b.sign_in("anna@example.org", "123456789").status == 303);
         CHECK(s.g.count_rows("accounts.users where stepik_proved_at is not null") == 0);

@@ -149,7 +149,7 @@ TEST_CASE("a course changes only to a single subscription that has all its video
     CHECK(c.g.query_value("select default_subscription from catalog.courses") == "SINGLE");
     CHECK_FALSE(c.author.get("/admin/courses/5").contains(red));
 
-    c.g.sql("insert into fixture.v_group_moves values (5, 3, 3, true)");
+    c.g.sql("insert into fixture.v_group_migrations values (5, 3, 3, true)");
     CHECK(c.author.get("/admin/courses/5/subscription").contains("so the migration has stopped"));
     const auto connected = c.g.count_events("course_connected");
     CHECK(c.submit_course_form("subscription/retry").status == 303);
@@ -207,9 +207,9 @@ TEST_CASE("a student watches in the group until each video has its own code")
     CHECK(page.text.find("777</strong>") < page.text.find("888</strong>"));
     CHECK_FALSE(page.contains("999</strong>"));
 
-    c.g.sql("insert into fixture.v_used_up values ('" + c.anna + "', 5, 'SINGLE', now(), false, 'BBBBBBBB')");
+    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna + "', 5, 'SINGLE', now(), false, 'BBBBBBBB')");
     CHECK_FALSE(has(lesson_html(c.dashboard(), 501), "device"));
-    c.g.sql("update fixture.v_used_up set boom_media = 'EEEEEEEE'");
+    c.g.sql("update fixture.v_exhausted_activations set boom_media = 'EEEEEEEE'");
     CHECK(has(lesson_html(c.dashboard(), 501), "device"));
 }
 
@@ -247,16 +247,16 @@ TEST_CASE("visitors get codes only in a separate subscription of type single")
     CHECK(name("SINGLE") == 422);
 
     CHECK(name("VISIT") == 303);
-    CHECK(c.g.count_rows("catalog.v_free_lesson_wishes") == 0);
+    CHECK(c.g.count_rows("catalog.v_free_lesson_requests") == 0);
     c.types["VISIT"] = "group";
     c.sync_types();
     CHECK(page().contains("one code unlocks all videos"));
-    CHECK(c.g.count_rows("catalog.v_free_lesson_wishes") == 0);
+    CHECK(c.g.count_rows("catalog.v_free_lesson_requests") == 0);
 
     c.types["VISIT"] = "single";
     c.g.sql("update catalog.subscriptions set check_at = now()");
     c.sync_types();
-    CHECK(c.g.query_value("select subscription_code from catalog.v_free_lesson_wishes") == "VISIT");
+    CHECK(c.g.query_value("select subscription_code from catalog.v_free_lesson_requests") == "VISIT");
     CHECK(c.switch_subscription("VISIT").status == 422);
     c.g.sql("insert into fixture.v_free_video_problems values (5, 504, 'DDDDDDDD', 1, 'device_ban', '')");
     CHECK(page().contains("blocks viewing on multiple devices"));

@@ -179,10 +179,10 @@ TEST_CASE(
     CHECK_FALSE(
         s.clara.get("/admin").contains("Sales:")); // a seller's money needs the right in all of its courses
 
-    s.g.sql("insert into accounts.student_ends (user_id, course_id, access_until) values ('" + s.anna +
+    s.g.sql("insert into accounts.student_expiries (user_id, course_id, access_until) values ('" + s.anna +
             "', 5, now() + interval '8 days')");
     CHECK_FALSE(s.boris.get("/admin").contains("Access expires"));
-    s.g.sql("update accounts.student_ends set access_until = now() + interval '6 days'");
+    s.g.sql("update accounts.student_expiries set access_until = now() + interval '6 days'");
     CHECK(s.boris.get("/admin").contains("Access expires for 1 student within a week"));
 
     const auto reported = s.g.call("GET", "/v1/today?lang=ru");

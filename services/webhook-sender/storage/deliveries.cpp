@@ -24,13 +24,13 @@ BOOST_DESCRIBE_STRUCT(webhook_delivery, (),
 namespace {
 
 constexpr db::statement select_cursor{
-    "webhooks.select_cursor", "select xid::text as xid, seq from webhooks.place_in_log"};
+    "webhooks.select_cursor", "select xid::text as xid, seq from webhooks.event_log_cursor"};
 
 constexpr db::statement lock_cursor{"webhooks.lock_cursor",
-    "select 1 from webhooks.place_in_log where xid = $1::xid8 and seq = $2 for update skip locked"};
+    "select 1 from webhooks.event_log_cursor where xid = $1::xid8 and seq = $2 for update skip locked"};
 
 constexpr db::statement update_cursor{
-    "webhooks.move_in_log", "update webhooks.place_in_log set xid = $1::xid8, seq = $2"};
+    "webhooks.move_in_log", "update webhooks.event_log_cursor set xid = $1::xid8, seq = $2"};
 
 constexpr db::statement select_listening{"webhooks.listening", R"(
     select w.webhook_id, w.types, w.course_id, w.user_id is null as by_token, r.*

@@ -11,12 +11,12 @@ namespace {
 
 constexpr db::statement select_events{"webhooks.read_log", R"(
     select xid, seq, case when event->>'type' = any ($4) then event end as event
-    from accounts.v_feed
+    from accounts.v_event_log
     where (xid, seq) > ($1::xid8, $2::bigint) and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};
 
 constexpr db::statement select_unsettled{"webhooks.log_is_unsettled",
-    "select exists (select from accounts.v_feed where xid >= pg_snapshot_xmin(pg_current_snapshot())) as "
+    "select exists (select from accounts.v_event_log where xid >= pg_snapshot_xmin(pg_current_snapshot())) as "
     "unsettled"};
 
 std::string ordering_key(const nlohmann::json& data)
@@ -51,7 +51,7 @@ std::optional<logged_event> parse_event(const std::string& event)
 } // namespace
 
 const db::due_condition log_has_new_events{std::chrono::seconds(3), R"(
-    (select seq from accounts.v_feed where (xid, seq) > ((select xid from webhooks.place_in_log), (select seq from webhooks.place_in_log))
+    (select seq from accounts.v_event_log where (xid, seq) > ((select xid from webhooks.event_log_cursor), (select seq from webhooks.event_log_cursor))
       order by xid, seq limit 1) is not null)"};
 
 log_page read_log(db::transaction& tx, const log_position& from, int limit)

@@ -1,4 +1,4 @@
-// The event log that web-gateway publishes (accounts.v_feed), with every event once. We read it in
+// The event log that web-gateway publishes (accounts.v_event_log), with every event once. We read it in
 // transaction order and only up to the oldest running transaction, so that an event that commits late is
 // never skipped.
 #pragma once

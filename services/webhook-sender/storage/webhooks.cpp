@@ -83,7 +83,7 @@ constexpr db::statement erase_free_text{"webhooks.erase_free_text", R"(
     db::plan_each_call};
 
 constexpr db::statement select_course{
-    "webhooks.course", "select 1 from catalog.v_course_heads where course_id = $1"};
+    "webhooks.course", "select 1 from catalog.v_course_titles where course_id = $1"};
 
 std::optional<base::uuid> owner_user_id(const visitor& who)
 {

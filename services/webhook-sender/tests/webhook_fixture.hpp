@@ -164,7 +164,7 @@ public:
         const auto id = base::to_string(base::new_uuid());
         const nlohmann::json event{{"id", id}, {"type", type}, {"time", "2026-01-02T03:04:05.678901Z"},
             {"data", {{"course_id", course}, {"stepik_user_id", student}}}};
-        sql("insert into accounts.feed (event_id, type, event) values ('" + id + "', '" + type + "', '" +
+        sql("insert into accounts.event_log (event_id, type, event) values ('" + id + "', '" + type + "', '" +
             event.dump() + "')");
         return id;
     }

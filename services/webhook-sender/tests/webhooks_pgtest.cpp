@@ -123,9 +123,9 @@ TEST_CASE("no event is skipped or overtaken where the numbers of transactions ge
     o.create_by_api(o.endpoint);
     const auto first = o.log_event(900);
     const auto second = o.log_event(900);
-    o.sql("update accounts.feed set xid = (case event_id when '" + first + "' then '9' else '10' end)::xid8");
-    o.sql("update webhooks.place_in_log set xid = '0', seq = 0");
-    o.sql("insert into accounts.feed (xid, event_id, type, event)" // more than one page
+    o.sql("update accounts.event_log set xid = (case event_id when '" + first + "' then '9' else '10' end)::xid8");
+    o.sql("update webhooks.event_log_cursor set xid = '0', seq = 0");
+    o.sql("insert into accounts.event_log (xid, event_id, type, event)" // more than one page
           " select '10', gen_random_uuid(), 'other', '{}' from generate_series(1, 500)");
     running_sender now(o);
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 2; });
@@ -191,7 +191,7 @@ TEST_CASE("410 disables a webhook at once, and missed events are resent after re
         o.log_event(901); // nobody listens any more
         now.run_until([&] {
             return o.count_rows(
-                       "accounts.feed f, webhooks.place_in_log p where (f.xid, f.seq) > (p.xid, p.seq)") == 0;
+                       "accounts.event_log f, webhooks.event_log_cursor p where (f.xid, f.seq) > (p.xid, p.seq)") == 0;
         });
     }
     CHECK(ids_of(o.endpoint.requests) == std::vector{gone});

@@ -20,7 +20,7 @@ select p.seller_id, p.title, p.term, r.amount, a.account_id,
  where p.product_id = %s and p.state = 'on_sale' and r.currency = 'RUB'"""
 
 CODE = """
-select code_id, percent, most_uses, most_per_person, taken from billing.codes
+select code_id, percent, most_uses, most_per_person, taken from billing.promo_codes
  where seller_id = %s and code = %s and is_on and coalesce(until > now(), true) for update"""
 
 USES = "select count(*) as uses from billing.orders where code_id = %s and user_id = %s and holds_use"
@@ -84,7 +84,7 @@ def buy():
             ),
         )
         number = db.fetchone()["number"]
-        db.execute("update billing.codes set taken = taken + 1 where code_id = %s", (code["code_id"],))
+        db.execute("update billing.promo_codes set taken = taken + 1 where code_id = %s", (code["code_id"],))
         db.execute(PAYMENT, (payment, order, product["account_id"], total, uuid.uuid4()))
     with connection, connection.cursor() as db:
         db.execute(PAID, (str(payment), payment))

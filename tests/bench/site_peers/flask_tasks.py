@@ -43,7 +43,7 @@ LOCK = "select state, token, leased_at from fulfilment.tasks where task_id = %s 
 DONE = "update fulfilment.tasks set state = 'done', ended_at = now(), begun = false where task_id = %s"
 
 RESULT = """
-insert into fulfilment.lease_ends (token, task_id, worker_id, leased_at, ended_at, outcome, said) values (%s, %s, %s, %s, now(), 'done', %s)"""
+insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome, said) values (%s, %s, %s, %s, now(), 'done', %s)"""
 
 EVENTS = "insert into fulfilment.outbox (message_id, type, routing_key, correlation_id, traceparent, body) values %s"
 

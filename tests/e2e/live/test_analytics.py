@@ -321,7 +321,7 @@ def check_merge_and_deletion(school, show, boris, vera):
     def exported_data(person):
         return sorted(
             world.sql(
-                "select data->>'kind', data->>'stars' from stage.numbers_personal_data where user_id = %s", person.id
+                "select data->>'kind', data->>'stars' from stage.analytics_personal_data where user_id = %s", person.id
             )
         )
 

@@ -66,7 +66,7 @@ def test_a_gift_names_nobody_and_can_be_blocked(school):
 
     for person in (stranger, volunteer):
         assert rows_about(show, person.get("/dashboard"))
-        world.sql("insert into accounts.refused_senders values (%s, %s)", person.id, f"course/{COURSE}")
+        world.sql("insert into accounts.blocked_senders values (%s, %s)", person.id, f"course/{COURSE}")
     assert rows_about(show, volunteer.get("/dashboard")) and not rows_about(show, stranger.get("/dashboard"))
     world.sql("update billing.products set state = 'withdrawn' where product_id = %s", product)
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})

@@ -27,7 +27,7 @@ def test_hostile_rtmp_does_not_disturb_a_stream(school):
 @pytest.fixture(scope="module")
 def show(school):
     show = add_live_show(school, (("Эфир", "0", None),))
-    school.world.sql("update tickets.kinds set recording_days = 7 where show_id = %s", show["show_id"])
+    school.world.sql("update tickets.ticket_types set recording_days = 7 where show_id = %s", show["show_id"])
     show["viewers"] = [add_person(school) for _ in range(2)]
     for person in show["viewers"]:
         buy(school, person, show)

@@ -15,14 +15,14 @@ from support.world import COURSE, eventually
 # name: (SQL that imposes it on {user}, or None if impose_all() uses the API; SQL that has a row while it applies)
 SANCTIONS = {
     "exam attempts": (
-        "insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at)"
+        "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at)"
         " values (gen_random_uuid(), '{item}', '{user}', '[]', 50, now(), now())",
         "select where rewards.attempts_left('{item}', '{user}') = 0",
     ),
     "revoked certificate": (
         "insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at, withdrawn_by)"
         " values (gen_random_uuid(), '{item}', '{user}', '{user}', 'withdrawn', now(), '{item}')",
-        "select from rewards.v_goods_standings where user_id = '{user}' and item_id = '{item}' and is_had",
+        "select from rewards.v_goods_ownership where user_id = '{user}' and item_id = '{item}' and is_had",
     ),
     "chat ban": (
         "insert into stage.bans (course_id, user_id, speaker) values ({course}, '{user}', 1)",
@@ -62,7 +62,7 @@ def erase(world, person):
 
 def wait_for_account_hooks(world, person):
     """Until they have run, the old rows would pass the test."""
-    tables = ("rewards.sittings", "billing.orders", "telegram.channel_members", "stage.messages")
+    tables = ("rewards.exam_attempts", "billing.orders", "telegram.channel_members", "stage.messages")
     rows = " union all ".join(f"select from {table} where user_id = '{person.id}'" for table in tables)
     rows += f" union all select from guests.links where made_by = '{person.id}'"
     eventually(60, "every daemon has handled the account's end", lambda: not world.sql(rows))
@@ -75,7 +75,7 @@ def place(school):
     school.world.sql(
         f"""insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)
             values ('{item}', {COURSE}, 'Exam', 1, 1, 50, 1, 0);
-        insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)
+        insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role)
             values ('{item}', array[{COURSE}], 'en', 'Python', '', '', '');
         insert into telegram.channels (channel_id, bot, chat_id, kind, title) values ('{item}', 'main', -53, 'channel', 'Club');
         insert into guests.links (link_id, course_id, name, uses) values ('{item}', {COURSE}, '', 100)"""
@@ -149,8 +149,8 @@ def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
     link(world, old, "stepik", number)
     world.gateway("POST", "/v1/revocations", {"user": old.id, "course": COURSE, "lesson": lesson, "reason": "shared it"})
     eventually(60, "the lesson is locked", lambda: world.sql(locked, old.id))
-    world.sql("insert into accounts.student_ends values (%s, %s, now())", old.id, COURSE)
-    world.sql("insert into accounts.refused_senders values (%s, %s)", reader.id, f"user/{old.id}")
+    world.sql("insert into accounts.student_expiries values (%s, %s, now())", old.id, COURSE)
+    world.sql("insert into accounts.blocked_senders values (%s, %s)", reader.id, f"user/{old.id}")
     if way == "erasure":
         erase(world, old)
     else:
@@ -158,9 +158,9 @@ def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
 
     new = world.gateway("POST", "/v1/users", {"email": f"new{number}@example.org", "stepik_user_id": number})["id"]
     eventually(60, "the lesson is locked again", lambda: world.sql(locked, new) == [(lesson,)])
-    assert world.sql("select from accounts.student_ends where user_id = %s", new)
+    assert world.sql("select from accounts.student_expiries where user_id = %s", new)
     world.gateway("PUT", f"/v1/users/{new}/roles", {"role": "support"})
-    assert world.sql("select from accounts.v_refused_senders where sender = %s", f"user/{new}")
+    assert world.sql("select from accounts.v_blocked_senders where sender = %s", f"user/{new}")
     world.sql("delete from accounts.user_roles where user_id = %s", new)
 
 

@@ -64,7 +64,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
     assert all("отменено" in person.get(f"/live/{few['show_id']}") for person in (visitor, seller(school)))
 
     show = add_live_show(school, kinds=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
-    world.sql("update tickets.kinds set recording_days = 0 where kind_id = %s", show["kinds"][1]["kind_id"])
+    world.sql("update tickets.ticket_types set recording_days = 0 where kind_id = %s", show["kinds"][1]["kind_id"])
     buy(school, visitor := add_person(school), show)
 
     def on_sale(state):

@@ -54,7 +54,7 @@ class LiveSale:
         )
         self.set_tips_enabled(True)
         ((self.item, self.source),) = self.world.sql(
-            "select item_id::text, 'live-' || number from stage.thanks_items join tickets.shows using (show_id)"
+            "select item_id::text, 'live-' || number from stage.tip_items join tickets.shows using (show_id)"
             " where show_id = %s",
             self.id,
         )
@@ -65,7 +65,7 @@ class LiveSale:
             120,
             "billing follows the switch",
             lambda: self.world.sql(
-                "select 1 from billing.products join stage.thanks_items on item_id = product_id where show_id = %s and (state = 'on_sale') = %s",
+                "select 1 from billing.products join stage.tip_items on item_id = product_id where show_id = %s and (state = 'on_sale') = %s",
                 self.id,
                 is_on,
             ),
@@ -168,7 +168,7 @@ def offer_in_studio(e, person, **fields):
 
 
 def codes_of(e):
-    return e.world.sql("select code, percent from billing.codes where product_id = %s order by created_at", e.product)
+    return e.world.sql("select code, percent from billing.promo_codes where product_id = %s order by created_at", e.product)
 
 
 def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
@@ -191,7 +191,7 @@ def test_discount_is_created_once_and_billing_enforces_it(e, anna, boris):
     assert [order["amount"] for order in world.gateway("GET", e.api)["orders"]] == ["1005.00"]
 
     for end in ("most_uses = 1", "most_uses = null, until = now()"):
-        world.sql(f"update billing.codes set {end} where product_id = %s", e.product)
+        world.sql(f"update billing.promo_codes set {end} where product_id = %s", e.product)
         page = boris.get(e.page)
         assert re.search(r"data-price>1\s500\s₽", page) and discount["code"] not in page, end
         assert_refused(" 422 ", post_order, boris, e.product, "yookassa RUB 100500", code=discount["code"])
@@ -307,7 +307,7 @@ def refund_and_check_totals(e, anna, boris, by_card):
     assert eventually(
         120,
         "the sweep has seen the order",
-        lambda: world.sql("select 1 from stage.told_thanks where order_id = %s", by_card),
+        lambda: world.sql("select 1 from stage.announced_tips where order_id = %s", by_card),
     )
     assert len(e.messages(by_card)) == 1
     world.gateway("POST", f"/v1/orders/{by_card}/refund", {"amount": "1500", "reason": "a typing mistake"})
@@ -336,7 +336,7 @@ def refund_and_check_totals(e, anna, boris, by_card):
         e.item,
     )
     assert earned == [("RUB", 7000), ("USD", 250), ("USDT", 2600000), ("XTR", 50)], earned
-    assert not world.sql("select what from billing.ledger_faults")
+    assert not world.sql("select what from billing.ledger_errors")
     assert re.search(
         r"data-thanked.*: 4</dt><dd><strong>70\s₽ \+ 2,50\s\$ \+ 2,6\sUSDT \+ 50\s★",
         e.seller.get(f"/admin/events/{e.id}/live"),
@@ -352,7 +352,7 @@ def test_tips_by_every_payment_method_reach_the_chat_and_the_ledger(school, e, a
     oleg = add_viewer(school, e.show, "Олег", "Сидоров")
     e.buy_and_lower_price(anna)
     by_card = tip_by_each_payment_method(e, anna, boris)
-    school.world.sql("delete from stage.told_thanks where order_id = %s", by_card)  # no event will come for it
+    school.world.sql("delete from stage.announced_tips where order_id = %s", by_card)  # no event will come for it
     school.browse(
         "live_sales.mjs",
         show=e.id,

@@ -101,7 +101,7 @@ def test_key_is_replaced_when_its_reader_leaves_the_team(school):
         )
     url = ingest_url(school, show)
     assert url.split("key=")[1] in reader.get(Studio(school, show).page)
-    assert world.sql("select user_id::text from stage.key_readers where show_id = %s", show["show_id"]) == [
+    assert world.sql("select user_id::text from stage.stream_key_viewers where show_id = %s", show["show_id"]) == [
         (reader.id,)
     ]
     world.sql("delete from accounts.team_members where user_id in (%s, %s)", reader.id, other.id)
@@ -184,7 +184,7 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
         120,
         "the author is notified of the absence",
         lambda: world.sql(
-            "select 1 from telegram.wanted_notices n join accounts.users u on u.id = n.user_id where fact like %s and u.email = %s",
+            "select 1 from telegram.notification_requests n join accounts.users u on u.id = n.user_id where fact like %s and u.email = %s",
             f"%stream-away/{studio.id}/%",
             box_office.SELLER,
         ),

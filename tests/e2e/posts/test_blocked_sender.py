@@ -10,11 +10,11 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
         add_telegram(school, person)
         world.sql("update accounts.users set quiet_from = null, quiet_to = null where id = %s", person.id)
     for person in (blocker, buyer):
-        world.sql("insert into accounts.refused_senders values (%s, %s)", person.id, f"course/{COURSE}")
+        world.sql("insert into accounts.blocked_senders values (%s, %s)", person.id, f"course/{COURSE}")
 
     def outcome(person, fact):
         query = """select coalesce(dropped, case when token is null then 'sent' else 'sent with a block button' end)
-            from telegram.wanted_notices left join telegram.unasked_notices using (user_id, fact)
+            from telegram.notification_requests left join telegram.unsolicited_notifications using (user_id, fact)
             where user_id = %s and fact like %s and num_nonnulls(dropped, notice_id) > 0"""
         return eventually(120, f"the bot has handled {fact}", lambda: world.sql(query, person.id, fact))[0][0]
 
@@ -40,4 +40,4 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
     outcomes = [outcome(person, "show/%/2/cancelled") for person in (guest, buyer)]
     assert outcomes == ["sent with a block button", "sent"]
-    assert world.sql("select from telegram.notices where user_id = %s", blocker.id) == []
+    assert world.sql("select from telegram.notifications where user_id = %s", blocker.id) == []

@@ -207,7 +207,7 @@ def test_channel_comes_with_the_course(school, author, channel):
     reserve = "update billing.seller_courses set for_buyers_since = now() + interval"
     for change, keeps in (
         (f"update learning.enrolments set left_at = now() where stepik_user_id = {student['user']}", True),
-        (f"insert into accounts.student_ends values ({who}, {COURSE}, now())", False),
+        (f"insert into accounts.student_expiries values ({who}, {COURSE}, now())", False),
         (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
         (f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}')", False),
         (

@@ -186,7 +186,7 @@ def test_provider_errors_are_reported(school, post):
     world = school.world
 
     def faults():
-        return {kind for kind, in world.sql("select kind from posts.v_faults where kind like 'model%%'")}
+        return {kind for kind, in world.sql("select kind from posts.v_problems where kind like 'model%%'")}
 
     for responses, kind, failure in (
         ([{"ending": "refusal"}], "text", "refusal"),

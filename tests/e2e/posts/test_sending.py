@@ -352,7 +352,7 @@ def scheduled_time_is_missed(c):
 
 def bot_was_offline(c):
     c.world.sql(
-        "insert into telegram.post_paces (channel_id, closed_until) values (%s, now() + interval '1 day')", c.channel
+        "insert into telegram.post_rate_limits (channel_id, closed_until) values (%s, now() + interval '1 day')", c.channel
     )
     c.plan(if_late="ask")
     yield
@@ -366,7 +366,7 @@ def bot_was_offline(c):
     )
     c.world.sql(
         "update posts.posts set send_at = send_at - interval '1 hour', approved_at = approved_at - interval '1 hour' where post_id = %s;"
-        "delete from telegram.post_paces where channel_id = %s",
+        "delete from telegram.post_rate_limits where channel_id = %s",
         c.post,
         c.channel,
     )

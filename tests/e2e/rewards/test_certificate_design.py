@@ -18,7 +18,7 @@ def test_author_designs_issues_and_revokes_a_certificate(school):
         end="",
     )
     rows = world.sql(
-        "select d.tells_earlier, c.state from rewards.certificates c join rewards.designs d using (design_id) "
+        "select d.tells_earlier, c.state from rewards.certificates c join rewards.certificate_templates d using (design_id) "
         "where c.user_id = %s and d.title = 'Python с нуля'",
         graduate["id"],
     )

@@ -12,7 +12,7 @@ def add_attempts(school, exam_id, count):
         student = school.enrol(("Анна", "Борис", "Вера")[number % 3], f"Сдающая-{number}", "ru")
         school.world.sql(
             """
-            with s as (insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at, right_count, is_passed)
+            with s as (insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at, right_count, is_passed)
               select gen_random_uuid(), exam_id, %s, jsonb_agg(to_jsonb(q)), 70, now(), now(), 3, false
               from rewards.questions q where exam_id = %s and kind = 'one' group by exam_id returning sitting_id, questions)
             insert into rewards.answers (sitting_id, nth, question_id, given, is_right)

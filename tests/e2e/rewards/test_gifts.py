@@ -28,14 +28,14 @@ def test_author_sends_gifts_manually_and_by_a_rule(school):
         "the bot has met them",
         lambda: len(
             world.sql(
-                "select 1 from telegram.v_met_people where telegram_id = any (%s)",
+                "select 1 from telegram.v_known_chats where telegram_id = any (%s)",
                 [s["user"] + OFFSET for s in (*met, later)],
             )
         )
         == 4,
     )
     world.sql(
-        "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
+        "insert into rewards.certificate_templates (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
         "(gen_random_uuid(), %s, 'ru', 'Python', 'за прохождение курса', 'Клара', 'Автор', true, now())",
         [COURSE],
     )
@@ -52,7 +52,7 @@ def test_author_sends_gifts_manually_and_by_a_rule(school):
     eventually(
         120,
         "the rule has given its gift",
-        lambda: len(world.sql("select 1 from rewards.purchases where state = 'done'")) == 4,
+        lambda: len(world.sql("select 1 from rewards.gift_purchases where state = 'done'")) == 4,
     )
     theirs = world.control("GET", "/telegram/gifts")
     assert (

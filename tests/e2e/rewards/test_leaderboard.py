@@ -25,7 +25,7 @@ def test_leaderboard_hides_names_and_follows_passes(school):
         return (
             len(
                 found := world.sql(
-                    "select points from rewards.standings where user_id in (%s, %s)", leader["id"], student["id"]
+                    "select points from rewards.leaderboard_entries where user_id in (%s, %s)", leader["id"], student["id"]
                 )
             )
             == 2
@@ -34,6 +34,6 @@ def test_leaderboard_hides_names_and_follows_passes(school):
 
     school.finish(student)
     eventually(120, "the last pass is counted", scores_are_current)
-    world.sql("truncate rewards.standings")
+    world.sql("truncate rewards.leaderboard_entries")
     eventually(120, "the emptied cache is full again", scores_are_current)
     world.gateway("PUT", f"/v1/leaderboards/{COURSE}", {"is_on": False})

@@ -35,7 +35,7 @@ def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
     world = school.world
     exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", tries=1)
     ((design,),) = world.sql(
-        "update rewards.designs set language = 'ru' where exam_id = %s returning design_id::text", exam
+        "update rewards.certificate_templates set language = 'ru' where exam_id = %s returning design_id::text", exam
     )
     school.add_author(SELLER, first_name="Вера")
     seller = world.visitor(SELLER)
@@ -75,7 +75,7 @@ def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
     ], orders
 
     # A seller can refund an order for which the buyer can't request a refund.
-    ((used,),) = world.sql("select order_id::text from rewards.sittings where exam_id = %s and is_passed", exam)
+    ((used,),) = world.sql("select order_id::text from rewards.exam_attempts where exam_id = %s and is_passed", exam)
     page = f"/admin/sales/orders/{used}"
     assert "уже воспользовался" in seller.get(page), "the seller reads that the try is used"
     seller.send(page, f"{page}/refund", reason="по доброй воле")

@@ -20,7 +20,7 @@ def test_a_certificate_and_an_exam_result_are_found(school):
     path = f"/admin/rewards/certificates/{certificate}"
     exam, _ = add_exam(world.gateway, COURSE)
     world.sql(
-        "insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
+        "insert into rewards.exam_attempts (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at,"
         " right_count, is_passed) values (gen_random_uuid(), %s, %s, '[{}]', 60, now(), now(), 0, false)",
         exam,
         student["id"],

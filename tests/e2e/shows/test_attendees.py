@@ -134,7 +134,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
     scanned = scan(code)
     upload_scans(world, front, scanned, {**manual, "scan_id": scanned["scan_id"], "is_undone": True})
     assert check_in_report(world, show)["came_in"] == 1
-    world.sql("update tickets.doors set shows_names = false where show_id = %s", show["show_id"])
+    world.sql("update tickets.entrances set shows_names = false where show_id = %s", show["show_id"])
     assert 'name="number" value="%d">' % number not in helper.send(front, front, code="sokolova")
     assert call(world.gateway_url, "GET", f"{front}/list")[1]["tickets"] == [[number, 1, ""]]
 
@@ -144,7 +144,7 @@ def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, m
     show = add_show(school, places=3, is_live=True, hours=2)
     path, new = f"/admin{show['path']}/guests", f"speaker-{uuid.uuid4().hex[:8]}@example.org"
     stranger, blocker = add_person(school, "Тайное", "Имя"), add_person(school)
-    world.sql("insert into accounts.refused_senders (user_id, sender) values (%s, %s)", blocker.id, f"course/{COURSE}")
+    world.sql("insert into accounts.blocked_senders (user_id, sender) values (%s, %s)", blocker.id, f"course/{COURSE}")
     host = add_member(school, "{free_access}")
     for person in (add_member(school, "{sales,students}"), add_rival(school)):
         assert re.search(": 40[34] ", expect_rejection(person.get, path))
@@ -168,7 +168,7 @@ def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, m
     claim = re.search(r"/accept-ticket/\w+", letter_to(stranger.email))[0]
     assert show["title"] in stranger.send(claim, claim)
     assert not mailbox[blocker.email]
-    assert not world.sql("select 1 from accounts.feed where event::text like %s", f"%{claim}%")
+    assert not world.sql("select 1 from accounts.event_log where event::text like %s", f"%{claim}%")
 
 
 def test_gift_does_not_show_the_name_of_a_stranger(school):

@@ -86,7 +86,7 @@ def test_checker_reports_a_wrong_seat_counter(school):
     eventually(
         120,
         "the checker names the wrong counter",
-        lambda: world.sql("select from billing.ledger_faults where what like '%7 counted, 1 in orders'"),
+        lambda: world.sql("select from billing.ledger_errors where what like '%7 counted, 1 in orders'"),
     )
     world.sql("delete from billing.stocks where %s = any (sources)", watched)  # as the runbook says
     assert g.seats_left(watched) == 9

@@ -112,7 +112,7 @@ def test_two_phones_scan_online_and_offline(school, show, codes):
     front, yard = (one["turned_away"] for one in report["by_door"])
     assert front >= 3 and yard == 1, report  # the camera video at the front entrance may have looped
     assert not world.sql(
-        "select 1 from tickets.scans c join tickets.doors d using (door_id) where show_id = %s"
+        "select 1 from tickets.scans c join tickets.entrances d using (door_id) where show_id = %s"
         " and c.scanned_at < d.created_at - interval '1 minute'",
         show["show_id"],
     ), "a phone's slow clock is corrected"
@@ -140,7 +140,7 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
 
     def stored():
         return world.sql(
-            "select count(*) from tickets.scans join tickets.doors using (door_id) where show_id = %s", show["show_id"]
+            "select count(*) from tickets.scans join tickets.entrances using (door_id) where show_id = %s", show["show_id"]
         )[0][0]
 
     def allowed(path):

@@ -56,8 +56,8 @@ def test_products_follow_the_show_until_it_is_cancelled(school):
 
     # A listing with the id of the seller's own product, and a change for which no event comes.
     world.sql(
-        """insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount) values (%s, %s, %s, 9, 'x', 'RUB', 0);
-                 update tickets.kinds set amount = 95000 where kind_id = %s""",
+        """insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount) values (%s, %s, %s, 9, 'x', 'RUB', 0);
+                 update tickets.ticket_types set amount = 95000 where kind_id = %s""",
         course_product,
         show["show_id"],
         COURSE,
@@ -73,7 +73,7 @@ def test_products_follow_the_show_until_it_is_cancelled(school):
         " join billing.v_listed_products on item_id = product_id where product_id = %s",
         course_product,
     ) == [("Весь курс", 500000, "id")]
-    world.sql("delete from tickets.kinds where kind_id = %s", course_product)
+    world.sql("delete from tickets.ticket_types where kind_id = %s", course_product)
 
     unpaid = order(buyer, show)
     payment = payment_of(school, unpaid)
@@ -191,7 +191,7 @@ def test_stars_pay_only_for_online_shows(school):
     eventually(120, "Telegram's pre-checkout is refused", lambda: world.sql(checkout, invoice) == [("over",)])
     assert "/order" in buyer.get(f"/shop/{kind}")
     world.sql(
-        "update tickets.kinds set currency = 'XTR' where kind_id = %s", kind
+        "update tickets.ticket_types set currency = 'XTR' where kind_id = %s", kind
     )  # as a slice would that knows no such rule
     eventually(120, "the seat is off sale", lambda: "/order" not in buyer.get(f"/shop/{kind}"), 0.5)
 
@@ -214,7 +214,7 @@ def test_season_ticket_admits_until_it_is_refunded(school):
     assert path in holder.get(hall["path"]) and path not in holder.get(later["path"])
 
     def pass_of(show):
-        return world.sql("select kind_id::text from tickets.kinds where show_id = %s and is_pass", show["show_id"])[0][
+        return world.sql("select kind_id::text from tickets.ticket_types where show_id = %s and is_pass", show["show_id"])[0][
             0
         ]
 

@@ -106,7 +106,7 @@ def test_refunds_of_uneven_shares_add_up(school, tries):
         120,
         "the payment is in the feed",
         lambda: world.sql(
-            "select event -> 'data' from accounts.v_feed where event ->> 'type' = 'order_paid' and event #>> '{data,order_id}' = %s",
+            "select event -> 'data' from accounts.v_event_log where event ->> 'type' = 'order_paid' and event #>> '{data,order_id}' = %s",
             order,
         ),
     )

@@ -54,7 +54,7 @@ def decode_ticket_code(world, code):
     return raw[1], int.from_bytes(raw[2:6], "big"), int.from_bytes(raw[6:10], "big"), raw[10], raw[11]
 
 
-SCAN = """with d as (insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names)
+SCAN = """with d as (insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names)
             select gen_random_uuid(), show_id, '', uuid_send(gen_random_uuid()), false from tickets.tickets where ticket_id = %s returning door_id)
           insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at) select gen_random_uuid(), door_id, %s, true, now() from d"""
 

@@ -21,7 +21,7 @@ def offer_of(world, person):
         120,
         "the person has an offer",
         lambda: world.sql(
-            "select order_id::text from billing.waiting where user_id = %s and order_id is not null", person.id
+            "select order_id::text from billing.waitlist_entries where user_id = %s and order_id is not null", person.id
         ),
     )[0][0]
 
@@ -31,7 +31,7 @@ def assert_notified(world, person, what):
         120,
         f"the person is notified: {what}",
         lambda: world.sql(
-            "select 1 from telegram.wanted_notices where user_id = %s and fact like %s", person.id, f"%waiting/%/{what}"
+            "select 1 from telegram.notification_requests where user_id = %s and fact like %s", person.id, f"%waiting/%/{what}"
         ),
     )
 
@@ -154,7 +154,7 @@ def check_in(world, show, ticket_id):
     world.gateway("POST", f"/v1/shows/{show['show_id']}/entrances", {"title": "Вход"})
     world.sql(
         "insert into tickets.scans (scan_id, door_id, ticket_id, is_let_in, scanned_at)"
-        " select gen_random_uuid(), door_id, %s, true, now() from tickets.doors where show_id = %s",
+        " select gen_random_uuid(), door_id, %s, true, now() from tickets.entrances where show_id = %s",
         ticket_id,
         show["show_id"],
     )

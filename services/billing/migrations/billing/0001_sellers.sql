@@ -19,7 +19,7 @@ create table seller_courses (
 create index seller_courses_by_seller on seller_courses (seller_id);
 
 -- A seller's staff are notified of orders at once, once a day, or not at all.
-create table sale_notices (
+create table sale_notification_settings (
     seller_id uuid not null references sellers,
     user_id uuid not null,
     how text not null check (how in ('each', 'daily')), -- no row: not at all

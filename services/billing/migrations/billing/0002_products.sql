@@ -58,7 +58,7 @@ create table prices (
     constraint prices_amount_check check (amount >= 0)
 );
 
-create table codes (
+create table promo_codes (
     code_id uuid primary key,
     seller_id uuid not null references sellers,
     code text not null, -- in capitals
@@ -75,7 +75,7 @@ create table codes (
     unique (seller_id, code),
     check ((percent is null) <> (amount is null)),
     check ((amount is null) = (currency is null)),
-    constraint codes_sold_out check (taken <= most_uses)
+    constraint promo_codes_sold_out check (taken <= most_uses)
 );
 
 -- Sellers see how many visitors of a product bought it. The rows identify nobody.
@@ -87,7 +87,7 @@ create table product_views (
 );
 
 -- Limits the guessing of promo codes, across all instances.
-create table code_tries (
+create table promo_code_attempts (
     user_id uuid primary key,
     wrong int not null, -- invalid codes within the hour; a code being checked counts until it proves valid
     since timestamptz not null default now()

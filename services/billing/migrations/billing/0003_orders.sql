@@ -19,7 +19,7 @@ create table orders (
     currency text not null,
     full_price bigint not null check (full_price >= 0),
     total bigint not null check (total between 0 and full_price),
-    code_id uuid references codes,
+    code_id uuid references promo_codes,
     holds_use boolean not null default false, -- counted in codes.taken
     given_by text, -- who granted it for free; null: it was sold
     state text not null default 'open' check (state in ('open', 'paid', 'expired', 'cancelled', 'refunded')),

@@ -3,13 +3,13 @@
 -- The planner inlines order_balance(). Keep it a single select in `language sql`, neither volatile nor strict.
 
 -- Imbalances found by the ledger check; empty if everything balances.
-create table ledger_faults (
+create table ledger_errors (
     order_id uuid primary key,
     what text not null,
     found_at timestamptz not null default now()
 );
 
-create table ledger_look (
+create table ledger_check_cursor (
     -- one row: the cursor of the ledger check
     is_one boolean primary key default true check (is_one),
     seen_entry bigint not null default 0, -- of the ledger
@@ -17,7 +17,7 @@ create table ledger_look (
     looked_at timestamptz,
     seen_stock uuid -- null: the checker starts over
 );
-insert into ledger_look default values;
+insert into ledger_check_cursor default values;
 
 -- Sellers' accounts at payment providers.
 create table provider_accounts (
@@ -116,7 +116,7 @@ create table disputes (
 create index disputes_by_payment on disputes (payment_id);
 
 -- Discrepancies between a provider's records and ours, which staff resolve.
-create table differences (
+create table discrepancies (
     difference_id uuid primary key,
     kind text not null check (kind in ('other_amount', 'other_order', 'unknown', 'not_paid', 'refunded_there')),
     account_id uuid not null references provider_accounts,
@@ -133,7 +133,7 @@ create table differences (
     remedy text check (remedy in ('credit', 'refund', 'fine')),
     unique (account_id, object_id, kind)
 );
-create index differences_to_settle on differences (account_id) where settled_at is null;
+create index discrepancies_to_settle on discrepancies (account_id) where settled_at is null;
 
 -- Double entry: the entries of one ledger transaction (`booking`) sum to 0. Rows are never updated or deleted.
 create table ledger (
@@ -161,7 +161,7 @@ create table refund_requests (
 
 -- One row for each prepayment that has arrived. `needless`: everything was refunded before the event. `by_hand`: the
 -- provider makes no receipts, or has rejected this receipt, so the seller issues it.
-create table second_receipts (
+create table final_receipts (
     payment_id uuid primary key references payments on delete cascade, -- also the key of the call to the provider
     product_id uuid not null references products,
     state text not null default 'waiting' check (state in ('waiting', 'due', 'issued', 'by_hand', 'needless')),
@@ -173,9 +173,9 @@ create table second_receipts (
     object_id text, -- the provider's
     detail text not null default '' -- why the provider has rejected
 );
-create index second_receipts_that_wait on second_receipts (product_id) where state = 'waiting';
-create index second_receipts_to_look_at on second_receipts (look_at) where look_at is not null;
-create index second_receipts_by_hand on second_receipts (due_at) where state = 'by_hand';
+create index final_receipts_that_wait on final_receipts (product_id) where state = 'waiting';
+create index final_receipts_to_look_at on final_receipts (look_at) where look_at is not null;
+create index final_receipts_by_hand on final_receipts (due_at) where state = 'by_hand';
 
 -- Payments and refunds whose fiscal receipt the provider has not registered. A row is deleted when it does.
 create table missing_receipts (

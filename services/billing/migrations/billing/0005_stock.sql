@@ -11,7 +11,7 @@ create table stocks (
 );
 create index stocks_by_source on stocks using gin (sources) with (fastupdate = off);
 
-create table waiting (
+create table waitlist_entries (
     product_id uuid not null references products on delete cascade,
     user_id uuid not null,
     quantity integer not null check (quantity between 1 and 10),
@@ -27,6 +27,6 @@ create table waiting (
     primary key (product_id, user_id),
     check ((order_id is null) = (offered_until is null))
 );
-create index waiting_by_user on waiting (user_id);
-create index waiting_by_mailbox on waiting (mailbox_id);
-create index waiting_in_line on waiting (product_id, since) where order_id is null;
+create index waitlist_entries_by_user on waitlist_entries (user_id);
+create index waitlist_entries_by_mailbox on waitlist_entries (mailbox_id);
+create index waitlist_entries_in_line on waitlist_entries (product_id, since) where order_id is null;

@@ -17,7 +17,7 @@ create or replace view v_bought_goods as
 -- lessons are. In plpgsql, so that orders of lessons plan none of this.
 create or replace function has_item(buyer uuid, item uuid, wanted_until timestamptz) returns boolean language plpgsql stable as $$
 begin
-    return exists (select from billing.v_goods_standings s where s.user_id = buyer and s.item_id = item and s.is_had)
+    return exists (select from billing.v_goods_ownership s where s.user_id = buyer and s.item_id = item and s.is_had)
         or exists (select from billing.v_bought_goods b join billing.v_goods_terms t using (item_id)
             where b.user_id = buyer and b.item_id = item and coalesce(t.is_once,
                 b.returned < b.quantity and coalesce(b.until, 'infinity') >= coalesce(wanted_until, 'infinity')));

@@ -85,7 +85,7 @@ create or replace trigger mark_prepayment before insert on payments for each row
 
 create or replace function schedule_final_receipt() returns trigger language plpgsql as $$
 begin
-    insert into billing.second_receipts (payment_id, product_id)
+    insert into billing.final_receipts (payment_id, product_id)
     select new.payment_id, product_id from billing.orders where order_id = new.order_id on conflict do nothing;
     return null;
 end $$;

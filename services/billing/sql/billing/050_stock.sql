@@ -157,7 +157,7 @@ create or replace view v_waiting as
         case when order_id is null then
             row_number() over (partition by product_id, order_id is null order by since, user_id)::int end as place_in_line,
         order_id
-    from waiting;
+    from waitlist_entries;
 
 -- The waitlist entries that can become orders now, of one seller or (null) of all. A person with an unpaid order of
 -- the product is skipped, because a new order would replace that one. `places_left` is null if the limit is gone.
@@ -169,13 +169,13 @@ declare
     places int;
 begin
     for line in select p.product_id from billing.products p
-        where p.product_id in (select w.product_id from billing.waiting w where w.order_id is null)
+        where p.product_id in (select w.product_id from billing.waitlist_entries w where w.order_id is null)
             and coalesce(p.seller_id = seller, true) and p.state = 'on_sale' and coalesce(p.until > now(), true)
     loop
         places := billing.available_seats(line, null);
         continue when places = 0;
         continue when (billing.product_goods(line)).is_paused;
-        return query select w.product_id, w.user_id, w.quantity, w.since, places from billing.waiting w
+        return query select w.product_id, w.user_id, w.quantity, w.since, places from billing.waitlist_entries w
             where w.product_id = line and w.order_id is null and coalesce(w.quantity <= places, true)
                 and not exists (select from billing.orders o
                     where o.user_id = w.user_id and o.product_id = line and o.state = 'open');
@@ -188,7 +188,7 @@ create or replace function seats_reserved_for_waitlist(product uuid) returns int
 declare
     seller uuid := (select seller_id from billing.products where product_id = product);
 begin
-    if not exists (select from billing.waiting join billing.products using (product_id)
+    if not exists (select from billing.waitlist_entries join billing.products using (product_id)
         where order_id is null and seller_id = seller) then
         return 0;
     end if;
@@ -205,7 +205,7 @@ end $$;
 -- order is the offer then, and keeps the offer's time unless it takes more seats.
 create or replace function inherit_waitlist_offer() returns trigger language plpgsql as $$
 begin
-    with moved as (update billing.waiting w set order_id = new.order_id
+    with moved as (update billing.waitlist_entries w set order_id = new.order_id
         where w.product_id = new.product_id and w.user_id = new.user_id and w.order_id is not null
         returning w.quantity, w.offered_until)
     update billing.orders o set expires_at = greatest(o.expires_at, m.offered_until) from moved m
@@ -218,7 +218,7 @@ create or replace trigger inherit_waitlist_offer after insert on orders for each
 -- A waitlist entry ends when its offer is paid or cancelled, or when the person gets as many items in another way.
 create or replace function end_waitlist_entry() returns trigger language plpgsql as $$
 begin
-    delete from billing.waiting where product_id = new.product_id and user_id = new.user_id
+    delete from billing.waitlist_entries where product_id = new.product_id and user_id = new.user_id
         and (order_id = new.order_id or new.state = 'paid' and (quantity <= new.quantity or order_id is not null));
     return null;
 end $$;

@@ -14,7 +14,7 @@ create or replace view v_personal_data as
     union all
     select user_id, jsonb_build_object('waits_for', p.title, 'quantity', quantity, 'joined_at', joined_at,
         'came_by', came_by, 'lapsed_offers', lapses), null
-    from waiting join products p using (product_id);
+    from waitlist_entries join products p using (product_id);
 
 -- What the bot offers in a chat, and for how many Stars. A free product costs 0. The largest amount is that of
 -- domain/payment_limits.cpp.
@@ -26,7 +26,7 @@ create or replace view v_star_offers as
             where a.seller_id = p.seller_id and a.provider = 'stars' and 'XTR' = any (a.currencies)));
 
 -- Problem: a provider rejects a seller's key (libs/faults).
-create or replace view v_faults as
+create or replace view v_problems as
     select 'payments' as kind, null as course_id, null as user_id, null as since, null as n, null as people,
            s.name || ', ' || a.provider || ': ' || a.trouble as detail, null as reasons
     from provider_accounts a join sellers s using (seller_id) where a.is_on and a.trouble <> '';
@@ -113,9 +113,9 @@ create or replace view v_today as
           from missing_receipts m join payments p using (payment_id) join orders o using (order_id)
           where m.status = 'canceled' and m.since > now() - interval '3 days' and not p.is_test
           union all
-          select 'second_receipts', o.seller_id, s.due_at,
+          select 'final_receipts', o.seller_id, s.due_at,
                  '/admin/sales/orders?seller=' || o.seller_id || '&product=' || s.product_id, p.currency, s.amount
-          from second_receipts s join payments p using (payment_id) join orders o using (order_id)
+          from final_receipts s join payments p using (payment_id) join orders o using (order_id)
           where s.state = 'by_hand' and s.due_at > now() - interval '3 days' and not p.is_test) o;
 
 -- `total` and `revenue` are in whole units of the currency (base/money.hpp has the decimals). `revenue` is what the
@@ -163,7 +163,7 @@ create or replace view v_goods_sales as
 -- What everybody can buy now. `prices` maps each currency that can be paid to its amount in the currency's minor unit:
 -- {"RUB": 150000, "XTR": 900}. `places_left` is null for an unlimited product. `whole_courses` are the courses that
 -- the product unlocks whole, and `courses` are all of which it has a part.
-create or replace view v_shop_window as
+create or replace view v_storefront as
     select p.product_id, p.seller_id, p.title, '/shop/' || p.product_id as path, r.prices,
         (select l.places_left from v_places_left l where l.product_id = p.product_id) as places_left,
         c.courses, c.whole_courses, p.created_at
@@ -184,7 +184,7 @@ create or replace view v_shop_window as
 create or replace view v_promo_codes as
     select code_id, seller_id, code, percent, amount, currency, product_id, until, created_at,
         is_on and coalesce(until > now(), true) and coalesce(taken < most_uses, true) as is_usable
-    from codes;
+    from promo_codes;
 
 -- Also of products that are not on sale. Amounts are in minor units.
 create or replace view v_prices as select seller_id, product_id, currency, amount from prices join products using (product_id);
@@ -250,7 +250,7 @@ begin
         where g.user_id = buyer and g.state = 'confirmed' and g.revoked_by is null),
     held as materialized (
         select u.course_id, u.lesson_id, coalesce(x.access_until, 'infinity') as until, false as by_rule
-        from unlocked u left join accounts.v_student_ends x on x.user_id = buyer and x.course_id = u.course_id
+        from unlocked u left join accounts.v_student_expiries x on x.user_id = buyer and x.course_id = u.course_id
         where u.entitled_by is null
         union all select e.course_id, e.lesson_id, coalesce(e.until, 'infinity'), e.by_rule
         from access.v_entitlements e where e.user_id = buyer and e.since <= now()),

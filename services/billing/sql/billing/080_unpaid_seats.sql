@@ -47,7 +47,7 @@ create or replace function offer_duration(product uuid, buyer uuid, pieces int) 
 begin
     return case when billing.is_hoarding(product, buyer, pieces) or exists (select from billing.product_stocks(product) s
             where greatest(10, s.most / 2) < pieces + (
-                select sum(o.quantity) from billing.waiting w join billing.orders o using (order_id)
+                select sum(o.quantity) from billing.waitlist_entries w join billing.orders o using (order_id)
                 where o.state = 'open' and o.expires_at > now() + interval '10 minutes' and billing.draws_from(o, s.sources)))
         then interval '10 minutes' else interval '1 hour' end;
 end $$;

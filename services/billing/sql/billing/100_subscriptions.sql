@@ -69,8 +69,8 @@ begin
         or billing.is_off_sale(o.product_id, o.user_id, o.currency)
         or exists (select from jsonb_to_recordset(o.contents) as c(course_id bigint, item_id uuid)
             where case when c.item_id is not null then not exists (select from billing.v_goods g where g.item_id = c.item_id)
-                else not exists (select from catalog.v_course_heads h where h.course_id = c.course_id)
-                    or exists (select from catalog.v_access_ends e where e.course_id = c.course_id and e.access_until < needed_until)
+                else not exists (select from catalog.v_course_titles h where h.course_id = c.course_id)
+                    or exists (select from catalog.v_access_expiries e where e.course_id = c.course_id and e.access_until < needed_until)
                 end)
         or not o.contents @? '$[*].item_id' and not exists (select from billing.entitlements_in(o.contents) r
             where r.lesson_id is null or exists (select from learning.v_structure s

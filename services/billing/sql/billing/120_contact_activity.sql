@@ -14,4 +14,4 @@ create or replace view v_contact_activity as
     union all select w.user_id, 'waitlist', array(select course_id from seller_courses where seller_id = p.seller_id), true,
         null, p.title, null, case when w.order_id is not null then 'offered a seat' end as note,
         '/admin/sales/products/' || product_id || '/waitlist', w.joined_at, null, false, null, null, null
-    from waiting w join products p using (product_id) where p.seller_id <> placeholder_seller_id();
+    from waitlist_entries w join products p using (product_id) where p.seller_id <> placeholder_seller_id();

@@ -26,7 +26,7 @@ create or replace view v_search_results (kind, courses, title, path, note, user_
         cross join lateral (select * from searchable_orders where product_id = p.product_id order by number desc limit 201) o
         union all
         select 'order', courses, title, path, note, user_id, email, o.created_at, o.currency, total, null, null, c.code, null
-        from codes c
+        from promo_codes c
         cross join lateral (select * from searchable_orders where code_id = c.code_id order by number desc limit 201) o
         union all
         select 'payment', courses, title, path, note, user_id, p.object_id, p.created_at, p.currency, p.amount,

@@ -2,7 +2,7 @@
 
 -- Students to reconcile. Handlers only write here; a worker takes a row with FOR UPDATE SKIP LOCKED, reconciles the
 -- student in the same transaction and deletes it. Rows live for milliseconds, so vacuum runs early.
-create table dirty (
+create table reconcile_queue (
     user_id uuid primary key,
     lane text not null check (lane in ('fresh', 'backfill')),
     since timestamptz not null default now()
@@ -12,7 +12,7 @@ create table dirty (
     autovacuum_vacuum_scale_factor = 0,
     autovacuum_vacuum_cost_delay = 0
 );
-create index dirty_by_lane on dirty (lane, since);
+create index reconcile_queue_by_lane on reconcile_queue (lane, since);
 
 -- One row per reconciled account. Every change to a student's grants or buyers holds this row's lock, so a worker that
 -- reads them never races with a response that is being stored.
@@ -155,7 +155,7 @@ create table lesson_decisions (
 ) with (fillfactor = 85);
 
 -- When a video of a subscription was first seen attached to a lesson: passes older than that are backfill.
-create table media_since (
+create table media_first_seen (
     course_id bigint not null,
     lesson_id bigint not null,
     subscription_code text not null,

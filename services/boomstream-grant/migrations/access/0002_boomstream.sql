@@ -71,12 +71,12 @@ create table buyer_requests (
 create index buyer_requests_pending on buyer_requests (kind, at) where state = 'pending';
 
 -- External buyers: listed by Boomstream but not created by Coursegate. They are never changed until they are imported.
-create table foreign_buyers (
+create table external_buyers (
     foreign_id uuid primary key,
     course_id bigint not null, -- whose key sees them
     subscription_code text not null,
     hash_hmac bytea not null, -- to recognise the code later
-    hash_box bytea not null, -- encrypted: (access.foreign_buyers, hash_box, foreign_id)
+    hash_box bytea not null, -- encrypted: (access.external_buyers, hash_box, foreign_id)
     email text not null,
     ends_at timestamptz, -- null: never
     activations_left int,
@@ -84,10 +84,10 @@ create table foreign_buyers (
     found_at timestamptz not null default now(),
     unique (subscription_code, hash_hmac)
 );
-create index foreign_buyers_of_course on foreign_buyers (course_id, email);
+create index external_buyers_of_course on external_buyers (course_id, email);
 
 -- Unresolved audit findings that need manual action.
-create table findings (
+create table audit_findings (
     course_id bigint not null,
     kind text not null check (kind in ('subscription_gone', 'buyers_missing')),
     subscription_code text not null default '',
@@ -99,17 +99,17 @@ create table findings (
 
 -- Progress of replacing codes that several Boomstream projects know. Nobody knows yet whether Boomstream gives one
 -- email a second code: one buyer tries it.
-create table code_moves (
+create table code_migrations (
     is_one boolean primary key default true check (is_one), -- one row
     state text not null default 'trying' check (state in ('trying', 'going', 'stopped')),
     course_id bigint, -- of the buyer that stopped it
     detail text not null default '',
     since timestamptz not null default now()
 );
-insert into code_moves default values;
+insert into code_migrations default values;
 
 -- Whether one address can hold two codes in a single subscription (storage/duplicate_email_probes.hpp).
-create table address_trials (
+create table duplicate_email_probes (
     course_id bigint not null,
     subscription_code text not null,
     videos text[] not null, -- the course's videos in the subscription
@@ -123,7 +123,7 @@ create table address_trials (
 );
 
 -- How moves from a group into this single subscription went (storage/group_subscription_migration.hpp). No row: none was verified yet.
-create table group_moves (
+create table group_migrations (
     course_id bigint not null,
     subscription_code text not null,
     is_stopped boolean not null,

@@ -36,6 +36,6 @@ create or replace function keep_grants_of_removed_slices(known text[]) returns v
 create or replace view v_trials as
     select user_id, course_id, lesson_id, state, closing, provider_reason from grants where entitled_by = 'canary';
 
--- The students whom this transaction has taken from `dirty` (storage/student_batch_loader.cpp).
+-- The students whom this transaction has taken from `reconcile_queue` (storage/student_batch_loader.cpp).
 create or replace view named_students as
     select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;

@@ -3,15 +3,15 @@
 -- The buyers that students are about to get in a single subscription, while a group still serves them.
 create or replace view moving_buyers as
     select b.buyer_id, b.course_id, m.course_id is null as is_untried,
-           exists (select from group_moves o where o.course_id = b.course_id and o.is_stopped) as is_stopped
-    from grants g join buyers b using (user_id, course_id, subscription_code) left join group_moves m using (course_id, subscription_code)
+           exists (select from group_migrations o where o.course_id = b.course_id and o.is_stopped) as is_stopped
+    from grants g join buyers b using (user_id, course_id, subscription_code) left join group_migrations m using (course_id, subscription_code)
     where g.moves and g.state in ('wanted', 'asked', 'failed') and b.scope = any (g.scopes) and b.state in ('wanted', 'asked')
         and b.lane = 'backfill';
 
 -- The students whose code of a former group still works, and those of them who have not moved yet.
-create or replace view v_group_moves as
+create or replace view v_group_migrations as
     select course_id, count(distinct user_id)::int as students, (count(distinct user_id) filter (where state = 'live'))::int as waiting,
-           exists (select from group_moves m where m.course_id = b.course_id and m.is_stopped) as is_stopped
+           exists (select from group_migrations m where m.course_id = b.course_id and m.is_stopped) as is_stopped
     from buyers b where must_move and state <> 'gone' group by course_id;
 
 create or replace view v_provider_health as
@@ -30,29 +30,29 @@ create or replace view v_audits as
     from audits;
 
 -- How many buyers at Boomstream have yet to get a course's new access expiry.
-create or replace view v_ends_to_follow as
+create or replace view v_pending_expiry_updates as
     select course_id, count(*)::int as waiting from buyers where extend and state <> 'closing' group by course_id;
 
 create or replace view v_buyer_requests as select request_id, user_id, course_id, state, detail, at from buyer_requests;
 
-create or replace view v_foreign_buyers as
-    select foreign_id, course_id, subscription_code, email, ends_at, left_alone, found_at from foreign_buyers;
+create or replace view v_external_buyers as
+    select foreign_id, course_id, subscription_code, email, ends_at, left_alone, found_at from external_buyers;
 
 -- Students whose videos play on no further device, by course.
-create or replace view v_used_up as
+create or replace view v_exhausted_activations as
     select b.user_id, o.course_id, b.subscription_code, b.used_up_at, b.renew, nullif(b.scope, '*') as boom_media
     from buyers b cross join lateral (select distinct g.course_id from grants g where g.user_id = b.user_id
         and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'confirmed') o
     where b.used_up_at is not null and b.state = 'live';
 
-create or replace view v_findings as
-    select course_id, kind, subscription_code, buyers, detail, since from findings
+create or replace view v_audit_findings as
+    select course_id, kind, subscription_code, buyers, detail, since from audit_findings
     union all
-    select course_id, 'foreign_buyers', '', count(*)::int, '', min(found_at) from foreign_buyers where not left_alone
+    select course_id, 'external_buyers', '', count(*)::int, '', min(found_at) from external_buyers where not left_alone
     group by course_id
     union all
     select course_id, 'codes_shared', '', (select count(*)::int from buyers where move_at is not null and state = 'live'), detail, since
-    from code_moves where state = 'stopped';
+    from code_migrations where state = 'stopped';
 
 -- Pending writes to Boomstream. Excludes old buyers that are kept temporarily beside their replacements.
 create or replace view v_waiting_calls as

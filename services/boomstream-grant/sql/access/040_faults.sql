@@ -26,7 +26,7 @@ create or replace view late_calls as
           or not exists (select from provider_health where last_ok_at > now() - interval '3 minutes'));
 
 -- The rows of `refused` name their student, so that readers count each student once.
-create or replace view v_faults as
+create or replace view v_problems as
     select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since, waiting_fresh + waiting_backfill as n,
            null::bigint as people, case when reasons is null then problem end as detail, reasons
     from v_provider_health where not ok
@@ -39,13 +39,13 @@ create or replace view v_faults as
     from v_grants where state = 'failed' and next_try_at is null group by course_id, user_id, coalesce(provider_reason, '')
     union all
     select 'devices', course_id, user_id, min(used_up_at), null, 1, null, null
-    from v_used_up group by course_id, user_id having not bool_and(renew) -- otherwise staff have already acted
+    from v_exhausted_activations group by course_id, user_id having not bool_and(renew) -- otherwise staff have already acted
     union all
     select kind, course_id, null, since, buyers, case when kind in ('buyers_missing', 'codes_shared') then buyers end,
            concat_ws(': ', nullif(subscription_code, ''), nullif(detail, '')), null
-    from v_findings
+    from v_audit_findings
     union all
-    select 'move_stopped', course_id, null, null, waiting, waiting, null, null from v_group_moves where is_stopped and waiting > 0
+    select 'move_stopped', course_id, null, null, waiting, waiting, null, null from v_group_migrations where is_stopped and waiting > 0
     union all
     select 'free_lessons', course_id, null, null, count(*), null, max(nullif(detail, '')), null
     from v_free_video_problems group by course_id;

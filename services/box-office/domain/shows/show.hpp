@@ -54,7 +54,7 @@ struct show
     }
 };
 
-// A row of `kinds` that belongs to a show. `kind_id` is also billing's item and product.
+// A row of `ticket_types` that belongs to a show. `kind_id` is also billing's item and product.
 struct ticket_type
 {
     base::uuid kind_id{};

@@ -25,7 +25,7 @@ void validate_capacity(const seat_counter& taken_seats, const std::optional<base
 std::vector<ticket_type> merge_ticket_types(
     const seat_counter& taken_seats, const show_input& desired, std::vector<ticket_type> all);
 
-// Tickets that are sold or held keep their venue admission, their stream and their days of recording. `kinds` is
+// Tickets that are sold or held keep their venue admission, their stream and their days of recording. `ticket_types` is
 // merge_ticket_types() of `kinds_before`.
 void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& before,
     const show_input& desired, const std::vector<ticket_type>& kinds_before,

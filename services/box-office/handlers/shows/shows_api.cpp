@@ -21,7 +21,7 @@ namespace {
 
 constexpr int max_capacity = 1'000'000;
 
-// `kinds` are structs with `currency` and `amount`. The API writes an amount as a decimal.
+// `ticket_types` are structs with `currency` and `amount`. The API writes an amount as a decimal.
 template <class Kind>
 nlohmann::json show_json(const show& s, const std::vector<Kind>& kinds)
 {

@@ -54,7 +54,7 @@ create table posters (
 );
 
 -- What is sold: kind_id is billing's item_id, and the id of the product that billing keeps for the ticket type.
-create table kinds (
+create table ticket_types (
     kind_id uuid primary key,
     show_id uuid references shows, -- null: a season pass
     course_id bigint not null,
@@ -78,4 +78,4 @@ create table kinds (
     check ((show_id is null) = (season is not null)),
     check ((season is null) = (season_of is null))
 );
-create index seasons_by_course on kinds (course_id) where season is not null;
+create index seasons_by_course on ticket_types (course_id) where season is not null;

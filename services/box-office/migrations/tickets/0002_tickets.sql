@@ -5,7 +5,7 @@ create table tickets (
     ticket_id uuid primary key,
     number integer generated always as identity unique, -- encoded in the QR code
     show_id uuid not null references shows,
-    kind_id uuid not null references kinds,
+    kind_id uuid not null references ticket_types,
     order_id uuid not null,
     nth smallint not null, -- which unit of the order, from 1
     buyer_id uuid, -- null, here and for the holder: the account was deleted
@@ -37,7 +37,7 @@ create index tickets_by_show on tickets (show_id);
 create index tickets_transferred on tickets (show_id) where holder_id is distinct from buyer_id;
 
 -- Cancelled shows whose staff have ordered full refunds, including payments that are still in progress.
-create table returned_shows (
+create table refunded_shows (
     show_id uuid primary key references shows,
     asked_by text not null -- as in the audit log
 );
@@ -52,7 +52,7 @@ create table keys (
 );
 
 -- Entrances, where check-in staff scan tickets without an account, also offline.
-create table doors (
+create table entrances (
     door_id uuid primary key,
     show_id uuid not null references shows on delete cascade,
     title text not null,
@@ -62,13 +62,13 @@ create table doors (
     created_at timestamptz not null default now(),
     ended_at timestamptz
 );
-create index doors_by_show on doors (show_id);
-create unique index doors_without_link on doors (show_id) where secret_hash is null;
+create index entrances_by_show on entrances (show_id);
+create unique index entrances_without_link on entrances (show_id) where secret_hash is null;
 
 -- Only genuine codes of the entrance's show are stored, and manual check-ins.
 create table scans (
     scan_id uuid primary key, -- chosen by the device, so that a scan that is sent twice is stored once
-    door_id uuid not null references doors,
+    door_id uuid not null references entrances,
     ticket_id uuid not null references tickets,
     is_let_in boolean not null, -- what the device showed
     -- The server's reason to reject the code when the scan arrived. replaced: the ticket has a newer code.

@@ -1,8 +1,8 @@
 -- Check-in: when an entrance is open, who came in first, and who has attended.
 
 -- The people to whom the link of an entrance was shown. The link must not give them more than their accounts do.
-create table door_readers (
-    door_id uuid not null references doors on delete cascade,
+create table entrance_link_viewers (
+    door_id uuid not null references entrances on delete cascade,
     user_id uuid not null,
     seen_at timestamptz not null default now(),
     primary key (door_id, user_id)

@@ -8,7 +8,7 @@ create table clicks (
 );
 
 -- Keeps a visitor from counting twice within a day; see site::visitor_mark().
-create table click_marks (
+create table click_fingerprints (
     show_id uuid not null references shows on delete cascade,
     mark integer not null,
     hour timestamptz not null default date_trunc('hour', now(), 'UTC'),

@@ -15,7 +15,7 @@ language sql stable security definer set search_path = tickets, pg_temp as $$
         from tickets.v_watchers w join shows s using (show_id)
         where w.show_id = t.show_id and w.user_id = t.holder_id and w.until >= s.postponed_at)
     select min(w.since) from watched w where t.ticket_id in (
-        select o.ticket_id from tickets o join kinds k using (kind_id) join shows s on s.show_id = o.show_id
+        select o.ticket_id from tickets o join ticket_types k using (kind_id) join shows s on s.show_id = o.show_id
         where o.holder_id = t.holder_id and o.show_id = t.show_id and o.state = 'valid' and k.admits_to <> 'door'
         order by coalesce(k.recording_days, s.recording_days) = 0 and exists (select from watched where is_recording),
             o.held_since, o.number
@@ -41,7 +41,7 @@ create or replace view ticket_facts as
             and is_still_watchable(s, v.recording_days) as may_watch, s.time_zone
     from tickets t
     join shows s using (show_id)
-    join kinds k using (kind_id)
+    join ticket_types k using (kind_id)
     cross join lateral (select case when s.is_live and k.admits_to <> 'door'
         then coalesce(k.recording_days, s.recording_days) end as recording_days) v -- null: no stream
     cross join lateral (select min(scanned_at) as scanned_at, case when s.is_live then watched_at(t) end as watched_at
@@ -55,14 +55,14 @@ create or replace view ticket_facts as
 create or replace function unreconciled_orders(among uuid[]) returns table (order_id uuid) language sql stable as $$
     select order_id
     from (select b.order_id, k.kind_id, k.show_id, b.quantity, b.returned
-        from billing.v_bought_goods b join tickets.kinds k on k.kind_id = b.item_id
+        from billing.v_bought_goods b join tickets.ticket_types k on k.kind_id = b.item_id
         where b.order_id = any (among) and k.show_id is not null) b
     full join (select order_id, kind_id, count(*) as made, count(*) filter (where state = 'valid') as valid,
             count(*) filter (where returned_by = 'order') as suspended
         from tickets.tickets where order_id = any (among) group by 1, 2) t using (order_id, kind_id)
     where case when b.quantity is null then t.valid > 0
         else t.made is distinct from b.quantity or t.suspended > 0 or t.valid > b.quantity - b.returned
-            or t.valid > 0 and b.show_id in (select show_id from tickets.returned_shows) end
+            or t.valid > 0 and b.show_id in (select show_id from tickets.refunded_shows) end
 $$;
 
 -- Makes the tickets of one order equal to what is bought. Returns the tickets that it has changed; `what` is made,
@@ -77,8 +77,8 @@ begin
 
     -- Billing may not yet have heard that the buyer's account was merged or deleted.
     for b in select k.kind_id, k.show_id, g.quantity, g.returned, n.user_id
-        from billing.v_bought_goods g join tickets.kinds k on k.kind_id = g.item_id
-        left join accounts.v_joined_accounts j on j.user_id = g.user_id
+        from billing.v_bought_goods g join tickets.ticket_types k on k.kind_id = g.item_id
+        left join accounts.v_merged_accounts j on j.user_id = g.user_id
         left join accounts.v_names n on n.user_id = coalesce(j.joined_to, g.user_id)
         where g.order_id = the_order and k.show_id is not null
     loop
@@ -104,12 +104,12 @@ begin
         where order_id = the_order and state = 'valid' and kind_id <> all (bought) returning ticket_id, 'returned';
     return query update tickets.tickets t
         set state = 'returned', returned_at = now(), returned_by = 'staff', return_asked_by = r.asked_by
-        from tickets.returned_shows r
+        from tickets.refunded_shows r
         where r.show_id = t.show_id and t.order_id = the_order and t.state = 'valid'
         returning t.ticket_id, 'returned';
 end $$;
 
-create or replace view v_self_confirmed_goods as select kind_id as item_id from kinds where show_id is not null;
+create or replace view v_self_confirmed_goods as select kind_id as item_id from ticket_types where show_id is not null;
 
 create or replace view v_returned_goods as
     select order_id, kind_id as item_id, count(*)::integer as pieces,
@@ -130,12 +130,12 @@ language plpgsql stable security definer set search_path = tickets, pg_temp as $
 #variable_conflict use_column
 begin
     return query select s.course_id, b.user_id, b.since
-    from shows s join kinds k using (show_id) join billing.v_bought_goods b on b.item_id = k.kind_id
+    from shows s join ticket_types k using (show_id) join billing.v_bought_goods b on b.item_id = k.kind_id
     where s.ends_at > now() - interval '1 day' and b.since < now() - interval '1 minute'
         and not exists (select from tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id);
 end $$;
 
-create or replace view tickets_faults as
+create or replace view tickets_problems as
     select 'tickets_missing' as kind, course_id, null::uuid as user_id, min(since) as since, count(*) as n,
         count(distinct user_id) as people, null::text as detail, null::jsonb as reasons
     from (select course_id, since, user_id from orders_without_tickets()

@@ -4,7 +4,7 @@
 
 -- The season passes that cover this show, regardless of its date.
 create or replace function seasons_for(s shows) returns table (kind_id uuid) language sql stable as $$
-    select k.kind_id from tickets.kinds k where k.season is not null and s.audience = 'tickets' and (k.course_id = s.course_id
+    select k.kind_id from tickets.ticket_types k where k.season is not null and s.audience = 'tickets' and (k.course_id = s.course_id
         or k.season_of = 'seller' and exists (select from billing.v_seller_courses a
             join billing.v_seller_courses b using (seller_id) where a.course_id = k.course_id and b.course_id = s.course_id))
 $$;
@@ -49,9 +49,9 @@ end $$;
 create or replace function people_to_notify(of_show uuid) returns table (user_id uuid, has_asked boolean) language sql stable as $$
     select p.user_id, bool_or(p.has_asked) or tickets.has_asked_to_attend(of_show, p.user_id) from (
         select t.holder_id as user_id, false as has_asked from tickets.tickets t where t.show_id = of_show and t.state = 'valid'
-        union all select o.user_id, not o.is_given from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
+        union all select o.user_id, not o.is_given from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.kind_id
             where k.show_id = of_show and o.state in ('open', 'paid')
-        union all select w.user_id, true from tickets.kinds k join billing.v_waiting w on w.product_id = k.kind_id
+        union all select w.user_id, true from tickets.ticket_types k join billing.v_waiting w on w.product_id = k.kind_id
             where k.show_id = of_show
         union all select h.user_id, false from tickets.shows s join tickets.shows_without_pass using (show_id)
             cross join tickets.season_holders(s) h where s.show_id = of_show and s.state <> 'draft'
@@ -64,14 +64,14 @@ $$;
 create or replace function show_totals(of_show uuid)
 returns table (sold bigint, held bigint, waiting bigint, currencies text[], incomes bigint[]) language sql stable as $$
     select coalesce(sum(c.sold), 0)::bigint, coalesce(sum(c.held), 0)::bigint,
-        (select count(distinct w.user_id) from tickets.kinds k join billing.v_waiting w on w.product_id = k.kind_id
+        (select count(distinct w.user_id) from tickets.ticket_types k join billing.v_waiting w on w.product_id = k.kind_id
          where k.show_id = of_show and w.order_id is null),
         coalesce(array_agg(c.currency order by c.currency) filter (where c.income > 0), '{}'),
         coalesce(array_agg(c.income order by c.currency) filter (where c.income > 0), '{}')
     from (select o.currency, sum(o.quantity - o.returned) filter (where o.state = 'paid') as sold,
             sum(o.quantity) filter (where o.state = 'open') as held,
             (sum(o.total - o.refunded) filter (where o.paid_at is not null and not o.is_given))::bigint as income
-        from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
+        from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.kind_id
         where k.show_id = of_show group by o.currency) c
 $$;
 
@@ -93,7 +93,7 @@ create or replace view shows_today as
             select from tickets.v_streams t where t.show_id = s.show_id and coalesce(t.began_at, t.ended_at) is not null)))
     union all select 'show_unrefunded', array[s.course_id], s.changed_at, '/admin/events/' || s.show_id || '/cancel', null, null,
         null, null, false
-    from shows s where s.state = 'cancelled' and exists (select from tickets t join kinds k using (kind_id)
+    from shows s where s.state = 'cancelled' and exists (select from tickets t join ticket_types k using (kind_id)
         where t.show_id = s.show_id and t.state = 'valid' and k.amount > 0);
 
 -- Who is admitted to a show, a row for each reason: `why` is ticket, course, season or staff. The link of an online
@@ -112,7 +112,7 @@ create or replace view v_admitted as
     from shows s join shows_without_pass using (show_id) cross join season_holders(s) h where s.state = 'announced';
 
 create or replace view v_listing_guests as
-    select k.kind_id as item_id, g.user_id from kinds k join shows s using (show_id)
+    select k.kind_id as item_id, g.user_id from ticket_types k join shows s using (show_id)
     cross join lateral (select user_id from season_holders(s)
         union select user_id from accounts.v_course_students
             where course_id = s.course_id and has_access and s.audience = 'course') g
@@ -136,7 +136,7 @@ end $$;
 -- `recording_days` count from the end of the stream. No row ends with the announced end: a stream may run over.
 create or replace view v_stream_rights as
     select t.show_id, t.holder_id as user_id, 'ticket' as why, coalesce(k.recording_days, s.recording_days) as recording_days
-    from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id
+    from tickets t join ticket_types k using (kind_id) join shows s on s.show_id = t.show_id
     where t.state = 'valid' and t.holder_id is not null and s.state = 'announced' and s.is_live and k.admits_to <> 'door'
     union all select s.show_id, a.user_id, 'staff', s.recording_days
     from shows s cross join staff_of_course(s.course_id) a where s.state <> 'draft' and s.is_live
@@ -160,7 +160,7 @@ language sql stable security definer set search_path = tickets, pg_temp as $$
             and season_id in (select kind_id from seasons_for(s))
             and coalesce(
                 (select bool_or(k.is_pass and coalesce(f.scanned_at, f.watched_at) is not null)
-                 from ticket_facts f join kinds k using (kind_id)
+                 from ticket_facts f join ticket_types k using (kind_id)
                  where f.show_id = s.show_id and f.holder_id = person and f.state = 'valid'),
                 exists (select from tickets.v_watchers w
                     where w.show_id = s.show_id and w.user_id = person and w.until >= s.postponed_at)))
@@ -172,12 +172,12 @@ create or replace view v_used_goods as
     where t.state = 'valid' and (t.holder_id is distinct from t.buyer_id or s.starts_at <= now() and s.state <> 'cancelled'
         or exists (select from scans c where c.ticket_id = t.ticket_id and c.is_let_in)
         or s.is_live and watched_at(t) is not null)
-    union all select b.order_id, k.kind_id from kinds k cross join buyers_of_item(k.kind_id) b
+    union all select b.order_id, k.kind_id from ticket_types k cross join buyers_of_item(k.kind_id) b
     where k.season is not null and is_season_used(k.kind_id, b.user_id, b.since, b.until);
 
 -- The ticket types that staff can give to a guest now. `places_left` is null without a limit.
 create or replace view v_guest_ticket_types as
     select s.show_id, s.course_id, s.title as show_title, k.kind_id, k.number, k.title,
         (select l.places_left from billing.v_places_left l where l.product_id = k.kind_id) as places_left
-    from shows s join kinds k using (show_id)
+    from shows s join ticket_types k using (show_id)
     where s.state = 'announced' and s.ends_at > now() and k.is_on and not k.is_pass;

@@ -3,7 +3,7 @@
 -- True if each of these people has the permission now, and has not signed out everywhere since.
 create or replace function link_viewers_have(permission text, of_door uuid, of_course bigint) returns boolean language sql stable as $$
     select not exists (
-        select from tickets.door_readers r where r.door_id = of_door and (tickets.is_link_revoked(r.user_id, r.seen_at) or not exists (
+        select from tickets.entrance_link_viewers r where r.door_id = of_door and (tickets.is_link_revoked(r.user_id, r.seen_at) or not exists (
             select from accounts.v_roles where user_id = r.user_id
                 and (role = 'admin' or role in ('ops', 'support') and permission = 'students'
                     or role = 'author' and course_id = of_course)
@@ -23,7 +23,7 @@ create or replace view door_facts as
         case when d.ended_at is not null or s.state = 'cancelled' or now() > w.closes_at + interval '7 days' then 'ended'
             when not link_viewers_have('sales', d.door_id, s.course_id) then 'ended'
             when now() < w.opens_at then 'early' when now() > w.closes_at then 'over' else 'open' end as state
-    from doors d
+    from entrances d
     join shows s using (show_id)
     join check_in_hours w using (show_id);
 
@@ -33,7 +33,7 @@ create or replace view entries as
         width_bucket(c.scanned_at, s.day_starts) = width_bucket(now(), s.day_starts) as is_today,
         row_number() over same_day as nth,
         first_value(c.scanned_at) over same_day as first_at, first_value(d.title) over same_day as first_door
-    from scans c join doors d using (door_id) join shows s using (show_id) where c.is_let_in
+    from scans c join entrances d using (door_id) join shows s using (show_id) where c.is_let_in
     window same_day as (partition by d.show_id, c.ticket_id, width_bucket(c.scanned_at, s.day_starts)
         order by c.scanned_at, c.received_at, c.scan_id);
 
@@ -54,12 +54,12 @@ begin
     select * into t from tickets where number = ticket_number and show_id = d.show_id;
     made_at := greatest(least(made_at, now()), d.opens_at);
     if t.ticket_id is null or made_at > d.closes_at
-        or code_issue is null and exists (select from kinds where kind_id = t.kind_id and admits_to = 'stream') then
+        or code_issue is null and exists (select from ticket_types where kind_id = t.kind_id and admits_to = 'stream') then
         return;
     end if;
     is_new_entry := false;
     scan_day := width_bucket(made_at, d.day_starts);
-    select c.scanned_at, o.title into first_at, first_door from scans c join doors o using (door_id)
+    select c.scanned_at, o.title into first_at, first_door from scans c join entrances o using (door_id)
     where c.ticket_id = t.ticket_id and c.is_let_in and c.scan_id <> id and width_bucket(c.scanned_at, d.day_starts) = scan_day
     order by c.scanned_at limit 1;
 
@@ -84,7 +84,7 @@ end $$;
 create or replace view door_personal_data as
     select t.holder_id as user_id, jsonb_build_object('event', s.title, 'door', d.title, 'scanned_at', c.scanned_at,
         'let_in', c.is_let_in) as data, null::bigint[] as courses
-    from scans c join tickets t using (ticket_id) join shows s using (show_id) join doors d using (door_id)
+    from scans c join tickets t using (ticket_id) join shows s using (show_id) join entrances d using (door_id)
     where t.holder_id is not null;
 
 -- Each valid ticket. `came_at`: when an entrance first admitted the ticket, or its holder began to watch.
@@ -92,7 +92,7 @@ create or replace view attendances as
     select t.ticket_id, t.number, t.show_id, t.holder_id, t.holder_name, k.title as kind, k.amount = 0 as is_free,
         least((select min(scanned_at) from scans where ticket_id = t.ticket_id and is_let_in),
             case when s.is_live then watched_at(t) end) as came_at
-    from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
+    from tickets t join ticket_types k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
 
 -- Whether the giver knows the holder of a gift by more than the address that they typed. A team's members create guests'
 -- accounts on the author's behalf. In plpgsql, so that only gifts pay for it.

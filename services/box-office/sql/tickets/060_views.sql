@@ -6,10 +6,10 @@ create or replace view v_personal_data as
     union all select * from reminders_personal_data
     union all select * from door_personal_data
     union all select r.user_id, jsonb_build_object('event', s.title, 'saw_link_of_door', d.title), null
-    from door_readers r join doors d using (door_id) join shows s using (show_id);
+    from entrance_link_viewers r join entrances d using (door_id) join shows s using (show_id);
 
-create or replace view v_faults as
-    select * from tickets_faults;
+create or replace view v_problems as
+    select * from tickets_problems;
 
 create or replace view v_today as
     select *, null::text as title, null::text as time_zone, false as is_at_venue from tickets_today
@@ -27,13 +27,13 @@ create or replace view own_shows as
     from (select t.holder_id as user_id, t.show_id, true as has_ticket,
             not s.is_live or not s.is_online and k.admits_to <> 'stream' as has_seat,
             case when k.admits_to <> 'door' then coalesce(k.recording_days, s.recording_days) end as recording_days
-        from tickets t join kinds k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid'
+        from tickets t join ticket_types k using (kind_id) join shows s on s.show_id = t.show_id where t.state = 'valid'
         union all select c.user_id, s.show_id, false, false,
             case when not s.is_online or s.places is null then s.recording_days end
         from recent_shows s join accounts.v_course_students c using (course_id)
         where s.audience = 'course' and c.has_access
         union all select b.user_id, s.show_id, false, false, s.recording_days
-        from billing.v_bought_goods b join kinds k on k.kind_id = b.item_id and k.season is not null
+        from billing.v_bought_goods b join ticket_types k on k.kind_id = b.item_id and k.season is not null
         join (shows s join recent_shows using (show_id)) on b.since < s.ends_at and b.until > s.starts_at
             and k.kind_id = any (array(select kind_id from seasons_of_stream(s)))) reasons
     group by user_id, show_id;
@@ -57,17 +57,17 @@ create or replace view v_home_items as
 create or replace view v_library_items as
     select b.user_id, 'season_pass' as kind, k.course_id, k.title, '/events' as path, min(b.since) as since,
         max(b.until) as until, null::text as time_zone, false as is_at_venue
-    from billing.v_bought_goods b join kinds k on k.kind_id = b.item_id
+    from billing.v_bought_goods b join ticket_types k on k.kind_id = b.item_id
     where k.season is not null and b.until > now() group by b.user_id, k.kind_id
     union all select user_id, 'streams', null, null, '/live', null, null, null, false
     from v_home_items where path like '/live/%'
     union all select holder_id, 'tickets', null, null, '/tickets', null, null, null, false from tickets
     union all select buyer_id, 'tickets', null, null, '/tickets', null, null, null, false from tickets;
 
-create or replace view v_goods_standings as
+create or replace view v_goods_ownership as
     select distinct a.user_id, k.kind_id as item_id, false as is_had,
         'You already have a ticket or pass for this event.' as note
-    from kinds k join shows s using (show_id) cross join lateral (
+    from ticket_types k join shows s using (show_id) cross join lateral (
         select t.holder_id as user_id from tickets t where t.show_id = s.show_id and t.state = 'valid'
         union all select user_id from season_holders(s)) a
     where not k.is_pass;

@@ -4,7 +4,7 @@
 create or replace view v_contacts as
     select t.holder_id as user_id, s.course_id from tickets t join shows s using (show_id)
     where t.holder_id is distinct from t.buyer_id and t.holder_id is not null
-    union all select o.user_id, k.course_id from billing.v_goods_sales o join kinds k on k.kind_id = o.item_id
+    union all select o.user_id, k.course_id from billing.v_goods_sales o join ticket_types k on k.kind_id = o.item_id
     where o.is_given and exists (select from v_watchers w join shows s using (show_id)
         where w.user_id = o.user_id and s.course_id = k.course_id offset 0);
 
@@ -19,7 +19,7 @@ create or replace view v_contact_activity as
                 when ends_at < now() then 'did not attend' else 'registered' end as note
         from ticket_facts
         union all select t.buyer_id, t.show_id, t.number, k.title, 'ticket transferred' as note
-        from tickets t join kinds k using (kind_id) where t.holder_id is distinct from t.buyer_id
+        from tickets t join ticket_types k using (kind_id) where t.holder_id is distinct from t.buyer_id
         union all select distinct w.user_id, w.show_id, null::bigint, null, 'watched online' as note from v_watchers w
         where not exists (select from tickets t where t.holder_id = w.user_id and t.show_id = w.show_id and t.state = 'valid')) a
     join shows s using (show_id);

@@ -25,7 +25,7 @@ create or replace view v_event_orders as
     from shows s join billing.v_seller_courses c using (course_id) join billing.v_paid_orders o using (seller_id)
     left join v_registered r on r.show_id = s.show_id and r.user_id = o.user_id
     where o.revenue > 0 and (o.came_by = 'live-' || s.number or o.paid_at >= r.since)
-        and not exists (select from kinds k where k.show_id = s.show_id and k.kind_id = o.product_id)
+        and not exists (select from ticket_types k where k.show_id = s.show_id and k.kind_id = o.product_id)
         and not exists (select from billing.v_product_terms t where t.product_id = o.product_id and t.has_open_amount);
 
 -- Orders are the seller's, so their right is needed in all of the seller's courses.
@@ -41,4 +41,4 @@ create or replace view v_audience_members as
     union all select 'attended', show_id, course_id, user_id from v_attended join shows using (show_id)
     union all select 'event_buyers', show_id, course_id, user_id from v_event_orders join shows using (show_id)
     union all select 'waitlist', k.show_id, k.course_id, w.user_id
-    from kinds k join billing.v_waiting w on w.product_id = k.kind_id where w.order_id is null;
+    from ticket_types k join billing.v_waiting w on w.product_id = k.kind_id where w.order_id is null;

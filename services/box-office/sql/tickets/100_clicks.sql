@@ -5,7 +5,7 @@
 create or replace function count_click(of_show uuid, tag text, by_mark integer) returns void
 language plpgsql set lock_timeout = '500ms' as $$
 begin
-    insert into tickets.click_marks (show_id, mark) values (of_show, by_mark) on conflict do nothing;
+    insert into tickets.click_fingerprints (show_id, mark) values (of_show, by_mark) on conflict do nothing;
     if found then
         insert into tickets.clicks as c (show_id, came_by)
         select of_show, case when count(*) < 200 or bool_or(came_by = tag) then tag else '' end

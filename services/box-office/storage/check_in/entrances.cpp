@@ -24,22 +24,22 @@ constexpr db::statement select_entrances_of_show{"doors.of_show", R"(
     where show_id = $1 and secret_hash is not null order by created_at, door_id)"};
 
 constexpr db::statement insert_entrance{"doors.add", R"(
-    insert into tickets.doors (door_id, show_id, title, secret_hash, shows_names) values ($1, $2, $3, $4, $5))"};
+    insert into tickets.entrances (door_id, show_id, title, secret_hash, shows_names) values ($1, $2, $3, $4, $5))"};
 
 constexpr db::statement update_entrance_ended{"doors.end", R"(
-    update tickets.doors set ended_at = now() where door_id = $1 and ended_at is null returning title)"};
+    update tickets.entrances set ended_at = now() where door_id = $1 and ended_at is null returning title)"};
 
 constexpr db::statement insert_link_viewer{"doors.insert_link_viewer", R"(
-    insert into tickets.door_readers (door_id, user_id) values ($1, $2) on conflict do nothing)"};
+    insert into tickets.entrance_link_viewers (door_id, user_id) values ($1, $2) on conflict do nothing)"};
 
 constexpr db::statement anonymize_link_viewer_rows{"doors.anonymize_reader",
-    "update tickets.door_readers set user_id = gen_random_uuid() where user_id = $1"};
+    "update tickets.entrance_link_viewers set user_id = gen_random_uuid() where user_id = $1"};
 
 constexpr db::statement count_entries_of_today{"doors.count_today",
     "select count(*) as came_in from tickets.entries where show_id = $1 and nth = 1 and is_today"};
 
 constexpr db::statement count_expected_tickets{"doors.count_tickets", R"(
-    select count(*) as tickets from tickets.tickets t join tickets.kinds k using (kind_id)
+    select count(*) as tickets from tickets.tickets t join tickets.ticket_types k using (kind_id)
     where t.show_id = $1 and k.admits_to <> 'stream'
       and (state = 'valid' or exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in)))"};
 
@@ -47,7 +47,7 @@ constexpr db::statement count_by_entrance{"doors.count_by_entrance", R"(
     select d.door_id, d.title, coalesce(e.came_in, 0) as came_in,
       (select count(*) from tickets.scans c where c.door_id = d.door_id and not c.is_let_in
         and c.objection is distinct from 'undone') as turned_away
-    from tickets.doors d
+    from tickets.entrances d
     left join (select door_id, count(*) as came_in from (select distinct on (ticket_id) door_id from tickets.entries
       where show_id = $1 and nth = 1 order by ticket_id, scanned_at) earliest group by 1) e using (door_id)
     where d.show_id = $1 order by d.created_at, d.door_id)"};
@@ -61,7 +61,7 @@ constexpr db::statement select_invalid_entries{"doors.wrong_entries", R"(
       case when $2 then t.name else '' end as name
     from tickets.entries e
     join tickets.ticket_names t using (ticket_id)
-    join tickets.kinds k using (kind_id)
+    join tickets.ticket_types k using (kind_id)
     join lateral (values ('double', e.nth > 1), ('returned', t.state = 'returned'), ('replaced', e.objection = 'replaced'))
       w (why, holds) on w.holds
     left join lateral (select e.first_at, e.first_door) f on w.why = 'double'

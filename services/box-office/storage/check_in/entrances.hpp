@@ -1,4 +1,4 @@
-// Entrances (tickets.doors): their scanner links, and the check-in report.
+// Entrances (tickets.entrances): their scanner links, and the check-in report.
 #pragma once
 
 #include "domain/check_in/entrance.hpp"

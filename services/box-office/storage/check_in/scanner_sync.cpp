@@ -20,16 +20,16 @@ constexpr db::statement select_offline_ticket_list{"scans.list", R"(
       'opens_at', extract(epoch from d.opens_at)::bigint, 'closes_at', extract(epoch from d.closes_at)::bigint,
       'day_starts', array(select extract(epoch from midnight)::bigint from unnest(s.day_starts) midnight order by 1),
       'keys', jsonb_object($2::bigint[]::text[], $3::text[]),
-      'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.kinds k where k.show_id = s.show_id),
-      'stream_kinds', array(select k.number from tickets.kinds k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
-      'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.doors o where o.show_id = s.show_id),
+      'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.ticket_types k where k.show_id = s.show_id),
+      'stream_kinds', array(select k.number from tickets.ticket_types k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
+      'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.entrances o where o.show_id = s.show_id),
       'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
             case when $4 then t.name else '' end)
           order by t.number), '[]')
-        from tickets.ticket_names t join tickets.kinds k using (kind_id)
+        from tickets.ticket_names t join tickets.ticket_types k using (kind_id)
         where t.show_id = s.show_id and k.admits_to <> 'stream'),
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
-            (select count(*) from tickets.doors o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
+            (select count(*) from tickets.entrances o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
         from tickets.entries e join tickets.tickets t using (ticket_id)
         where e.show_id = s.show_id and e.nth = 1 and e.is_today))::text as list
     from tickets.door_facts d join tickets.shows s using (show_id) where d.door_id = $1)"};
@@ -41,7 +41,7 @@ constexpr db::statement insert_scan{"scans.insert_scan", R"(
     select $2::uuid as scan_id, coalesce(v.objection, 'in') as verdict, v.first_at, v.first_door, k.title as kind,
       v.is_new_entry, t.ticket_id, case when $7 then t.name else '' end as name
     from tickets.record_scan($1, $2, $3::bigint, $4, $5, $6) v, tickets.ticket_names t
-    join tickets.kinds k using (kind_id)
+    join tickets.ticket_types k using (kind_id)
     where t.number = $3::bigint)"};
 
 // A link undoes only its own manual check-ins, so that it cannot make a scanned ticket refundable.
@@ -52,7 +52,7 @@ constexpr db::statement undo_manual_scan{"scans.undo_manual", R"(
 // The stored key narrows the search. Only the name decides, or the link would tell which addresses hold a ticket.
 constexpr db::statement select_matching_tickets{"scans.matching_tickets", R"(
     select t.number, case when $3 then t.name else '' end as name, k.title as kind
-    from tickets.ticket_names t join tickets.kinds k using (kind_id)
+    from tickets.ticket_names t join tickets.ticket_types k using (kind_id)
     where t.show_id = $1 and t.state = 'valid' and k.admits_to <> 'stream' and (t.number::text = $2
       or case when $3 and accounts.search_matches(t.search_key, $2) then accounts.search_matches(accounts.search_key(t.name), $2) end)
     order by t.number limit 10)",

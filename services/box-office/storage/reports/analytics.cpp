@@ -17,7 +17,7 @@ constexpr db::statement select_ticket_type_sales{"tickets.select_ticket_type_sal
         else 0 end as free,
       (select count(*)::int from billing.v_waiting where product_id = k.kind_id and order_id is null) as waiting,
       k.admits_to <> 'stream' as takes_place
-    from tickets.kinds k, lateral (
+    from tickets.ticket_types k, lateral (
       select coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as sold,
         coalesce(sum(quantity) filter (where state = 'open'), 0)::int as held
       from billing.v_goods_sales where item_id = k.kind_id) s
@@ -30,7 +30,7 @@ constexpr db::statement select_revenue{"tickets.select_revenue", R"(
       coalesce(sum(total) filter (where is_alone), 0)::bigint as paid,
       coalesce(sum(refunded) filter (where is_alone), 0)::bigint as refunded
     from (select s.*, to_char(s.paid_at at time zone $2, 'YYYY-MM-DD') as day
-      from tickets.kinds k join billing.v_goods_sales s on s.item_id = k.kind_id
+      from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
       where k.show_id = $1 and s.paid_at is not null) sales
     group by currency, grouping sets ((), (day), (came_by))
     order by day desc, places desc, key, currency)"};
@@ -39,7 +39,7 @@ constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
     select count(*) filter (where t.state = 'valid' and k.is_pass)::int as by_season,
       count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_let_in)
         or s.is_live and tickets.watched_at(t) is not null)::int as came
-    from tickets.tickets t join tickets.kinds k using (kind_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
+    from tickets.tickets t join tickets.ticket_types k using (kind_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
 
 } // namespace
 

@@ -39,7 +39,7 @@ BOOST_DESCRIBE_STRUCT(revenue_row, (), (key, currency, places, paid, refunded))
 
 struct show_analytics
 {
-    int sold = 0; // the sums of `kinds`, here and below
+    int sold = 0; // the sums of `ticket_types`, here and below
     int held = 0;
     std::optional<int> free{};
     int waiting = 0;

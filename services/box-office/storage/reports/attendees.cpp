@@ -46,7 +46,7 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
               where a.show_id = h.show_id and a.came_at is not null)) end::int
         from tickets.attendances h join tickets.shows s using (show_id)
         where h.holder_id = p.user_id and s.course_id = this.course_id) as free_places_missed
-    from page p join tickets.shows this on this.show_id = $1 left join tickets.kinds k using (kind_id)
+    from page p join tickets.shows this on this.show_id = $1 left join tickets.ticket_types k using (kind_id)
     cross join lateral (select max(scanned_at) as checked_in_at, coalesce(width_bucket(max(scanned_at), this.day_starts)
         = width_bucket(now(), this.day_starts), false) as is_in_today
       from tickets.scans where ticket_id = p.ticket_id and is_let_in) c
@@ -66,7 +66,7 @@ constexpr db::statement count_attendance{"tickets.count_attendance", R"(
 // A ticket that its holder has just returned still counts: billing learns of that a moment later.
 constexpr db::statement select_orders_without_ticket{"tickets.select_orders_without_ticket", R"(
     select s.order_id, coalesce(e.email, '') as email, s.paid_at
-    from tickets.kinds k join billing.v_goods_sales s on s.item_id = k.kind_id
+    from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
       left join accounts.v_emails e using (user_id)
     where k.show_id = $1 and s.state = 'paid' and s.quantity - s.returned > (select count(*) from tickets.tickets t
       where t.order_id = s.order_id and t.kind_id = k.kind_id and t.returned_by is distinct from 'order')

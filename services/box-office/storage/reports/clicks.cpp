@@ -7,8 +7,8 @@ namespace {
 
 constexpr db::statement call_count_click{"tickets.count_click", "select tickets.count_click($1, $2, $3)"};
 
-constexpr db::statement delete_old_click_marks{
-    "tickets.purge_click_marks", "delete from tickets.click_marks where hour < now() - interval '25 hours'"};
+constexpr db::statement delete_old_click_fingerprints{
+    "tickets.purge_click_fingerprints", "delete from tickets.click_fingerprints where hour < now() - interval '25 hours'"};
 
 } // namespace
 
@@ -18,9 +18,9 @@ void record_click(
     tx.exec(call_count_click, show_id, came_by, mark);
 }
 
-void purge_click_marks(db::transaction& tx)
+void purge_click_fingerprints(db::transaction& tx)
 {
-    tx.exec(delete_old_click_marks);
+    tx.exec(delete_old_click_fingerprints);
 }
 
 } // namespace coursegate::box_office

@@ -12,6 +12,6 @@ namespace coursegate::box_office {
 // `mark` comes from site::visitor_mark(). Each is one statement, so db::pool::autocommit is enough.
 void record_click(
     db::transaction& tx, const base::uuid& show_id, const std::string& came_by, std::int32_t mark);
-void purge_click_marks(db::transaction& tx);
+void purge_click_fingerprints(db::transaction& tx);
 
 } // namespace coursegate::box_office

@@ -33,14 +33,14 @@ constexpr db::statement select_funnel_counts{"tickets.funnel_counts", R"(
 
 constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
     select part, currency, count(*)::int as orders, sum(revenue)::bigint as revenue
-    from (select 'tickets' as part, order_id from tickets.kinds k join billing.v_goods_sales s on s.item_id = k.kind_id
+    from (select 'tickets' as part, order_id from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
         where k.show_id = $1 and s.is_alone and s.total > 0
       union all select 'tips', order_id from tickets.v_tips where show_id = $1
       union all select 'products', order_id from tickets.v_event_orders where show_id = $1 and $2
       union all select 'offered', order_id from tickets.shows s join billing.v_seller_courses using (course_id)
         join billing.v_paid_orders o using (seller_id)
         where s.show_id = $1 and $2 and o.came_by <> '' and o.came_by = 'live-' || s.number
-          and o.product_id not in (select kind_id from tickets.kinds where show_id = $1)
+          and o.product_id not in (select kind_id from tickets.ticket_types where show_id = $1)
           and order_id not in (select order_id from tickets.v_tips where show_id = $1)) parts
     join billing.v_paid_orders using (order_id) where is_sale group by 1, 2 order by 2)",
     db::keep_custom_plan};
@@ -51,7 +51,7 @@ constexpr db::statement select_event_sources{"tickets.funnel_sources", R"(
     counts as (select came_by, clicks, 0 as seats, null as currency, 0 as revenue from tickets.clicks where show_id = $1
       union all select came_by, 0, case when state = 'paid' then quantity - returned else 0 end, s.currency,
         case when is_alone then total - refunded else 0 end
-      from tickets.kinds k join billing.v_goods_sales s on s.item_id = k.kind_id
+      from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.kind_id
       where k.show_id = $1 and s.paid_at is not null and not s.is_given),
     sums as (select coalesce(n.title, came_by) as title, coalesce(n.note, '') as note, coalesce(n.path, '') as path,
         n.happens_at, currency, sum(revenue)::bigint as revenue, sum(sum(clicks)) over source as clicks,

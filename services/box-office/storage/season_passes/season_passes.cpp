@@ -21,7 +21,7 @@ constexpr db::statement select_seasons{"tickets.seasons_of", R"(
     select kind_id as season_id, course_id, title, season as term, season_of as covers, currency, amount, is_on,
         (select count(distinct user_id) from billing.v_bought_goods where item_id = k.kind_id and until > now()) as holders,
         coalesce((select missing from billing.v_listed_products where item_id = k.kind_id), '') as missing
-    from tickets.kinds k
+    from tickets.ticket_types k
     where season is not null and ($1::bigint[] is null or course_id = any ($1)) and kind_id = coalesce($2, kind_id)
     order by is_on desc, course_id, amount, kind_id)"};
 
@@ -29,14 +29,14 @@ constexpr db::statement lock_seasons_of_course{"tickets.lock_seasons_of_course",
     "select pg_advisory_xact_lock(hashtextextended('tickets.seasons/' || $1::bigint, 0))"};
 
 constexpr db::statement select_season_quota{"tickets.select_season_quota",
-    "select count(*) as seasons from tickets.kinds where course_id = $1 and season is not null"};
+    "select count(*) as seasons from tickets.ticket_types where course_id = $1 and season is not null"};
 
 constexpr db::statement select_courses_of_seller{"tickets.courses_of_same_seller", R"(
     select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
     where c.course_id = $1)"};
 
 constexpr db::statement upsert_season{"tickets.save_season", R"(
-    insert into tickets.kinds as k (kind_id, course_id, number, title, season, season_of, currency, amount, is_on, about)
+    insert into tickets.ticket_types as k (kind_id, course_id, number, title, season, season_of, currency, amount, is_on, about)
     values ($1, $2, 0, $3, $4, $5, $6, $7, $8, $9)
     on conflict (kind_id) do update set title = $3, currency = $6, amount = $7, is_on = $8
     where k.course_id = $2 and k.season is not null)"};
@@ -45,7 +45,7 @@ constexpr db::statement select_season_offers{"tickets.season_offers", R"(
     with offers as (select k.kind_id as season_id, k.title, k.about, k.season as term, k.currency, k.amount, h.*,
             exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale and can_be_paid) as is_on_sale,
             s.starts_at < coalesce(h.held_until, now()) + ('1 ' || k.season)::interval as would_admit
-        from tickets.kinds k left join tickets.shows s on s.show_id = $2 cross join lateral (
+        from tickets.ticket_types k left join tickets.shows s on s.show_id = $2 cross join lateral (
             select max(until) as held_until, coalesce(bool_or(since < s.ends_at and until > s.starts_at), false) as admits
             from billing.v_bought_goods where item_id = k.kind_id and user_id = $1 and until > now()) h
         where k.season is not null and ($2::uuid is null or s.state = 'announced' and s.ends_at > now()
@@ -54,11 +54,11 @@ constexpr db::statement select_season_offers{"tickets.season_offers", R"(
         case when $2 is null or admits then held_until end as held_until
     from offers where case when $2 is null then is_on_sale or held_until is not null
         when exists (select from offers where admits) then admits
-        else is_on_sale and would_admit and exists (select from tickets.kinds where show_id = $2 and is_on and amount > 0) end
+        else is_on_sale and would_admit and exists (select from tickets.ticket_types where show_id = $2 and is_on and amount > 0) end
     order by held_until nulls last, amount, season_id limit 20)"};
 
 constexpr db::statement upsert_pass{"tickets.upsert_pass", R"(
-    insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount, is_pass)
+    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount, is_pass)
     values (gen_random_uuid(), $1, $2, 0, $3, 'RUB', 0, true)
     on conflict (show_id, number) do update set title = $3)"};
 

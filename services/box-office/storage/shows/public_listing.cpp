@@ -27,7 +27,7 @@ constexpr db::statement select_ticket_type_offers{"tickets.offers_of", R"(
         (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line,
         k.admits_to, (select coalesce(k.recording_days, s.recording_days) from tickets.shows s
          where s.show_id = k.show_id and s.is_live and k.admits_to <> 'door') as recording_days
-    from tickets.kinds k join tickets.shows e using (show_id)
+    from tickets.ticket_types k join tickets.shows e using (show_id)
     where k.show_id = $1 and k.is_on and not (e.is_live and tickets.is_ticket_type_expired(e, k)) and (not k.is_pass
         or exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale)
         and exists (select from tickets.v_listing_guests where item_id = k.kind_id and user_id = $2))
@@ -38,7 +38,7 @@ constexpr db::statement select_ticket_type_prices{"tickets.prices_of", R"(
         (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
         false as can_be_ordered, null::uuid as open_order_id, null::int as place_in_line, k.admits_to,
         null::int as recording_days
-    from tickets.kinds k join tickets.shows e using (show_id)
+    from tickets.ticket_types k join tickets.shows e using (show_id)
     where k.show_id = $1 and k.is_on and not k.is_pass and not (e.is_live and tickets.is_ticket_type_expired(e, k)))"};
 
 constexpr db::statement select_count_held{"tickets.count_held_tickets",

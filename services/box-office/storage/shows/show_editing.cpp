@@ -30,7 +30,7 @@ constexpr db::statement lock_shows_of_course{"tickets.lock_shows_of_course",
 
 constexpr db::statement select_show_quota{"tickets.select_show_quota", R"(
     select (select count(*) from tickets.shows where course_id = $1) as shows,
-        exists (select from catalog.v_course_heads where course_id = $1) as has_course)"};
+        exists (select from catalog.v_course_titles where course_id = $1) as has_course)"};
 
 constexpr db::statement upsert_show{"tickets.save_show", R"(
     insert into tickets.shows as s (show_id, course_id, title, about, starts_at, ends_at, time_zone, is_online, place,
@@ -42,7 +42,7 @@ constexpr db::statement upsert_show{"tickets.save_show", R"(
     where s.course_id = $2 returning *)"};
 
 constexpr db::statement upsert_ticket_type{"tickets.save_kind", R"(
-    insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount, places, is_on, admits_to,
+    insert into tickets.ticket_types (kind_id, show_id, course_id, number, title, currency, amount, places, is_on, admits_to,
         recording_days)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
     on conflict (kind_id) do update set title = $5, currency = $6, amount = $7, places = $8, is_on = $9,
@@ -53,13 +53,13 @@ constexpr db::statement delete_scans_before_opening{"tickets.delete_scans_before
     delete from tickets.scans c using tickets.door_facts d
     where d.show_id = $1 and c.door_id = d.door_id and c.scanned_at < d.opens_at)"};
 constexpr db::statement delete_unsold_ticket_types{"tickets.delete_unsold_kinds",
-    "delete from tickets.kinds where show_id = $1 and not is_on and not is_pass"};
+    "delete from tickets.ticket_types where show_id = $1 and not is_on and not is_pass"};
 
 // Paid units and those that an unpaid order holds: of one ticket type, or with a null $2 of all ticket types that take
 // the show's seats.
 constexpr db::statement select_taken_seats{"tickets.select_taken_seats", R"(
     select coalesce(sum(o.quantity - o.returned), 0)::bigint as n
-    from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
+    from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.kind_id
     where k.show_id = $1 and coalesce(k.kind_id = $2, k.admits_to <> 'stream') and o.state in ('open', 'paid'))"};
 
 constexpr db::statement select_included_channel{
@@ -73,7 +73,7 @@ constexpr db::statement delete_poster{
     "tickets.delete_poster", "delete from tickets.posters where show_id = $1"};
 
 constexpr db::statement delete_draft_rows{"tickets.delete_draft", R"(
-    with k as (delete from tickets.kinds where show_id = $1), d as (delete from tickets.doors where show_id = $1)
+    with k as (delete from tickets.ticket_types where show_id = $1), d as (delete from tickets.entrances where show_id = $1)
     delete from tickets.shows where show_id = $1)"};
 
 // What the audit log keeps. The link lets people in, so the log only says whether there is one.

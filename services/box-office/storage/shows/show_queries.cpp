@@ -11,9 +11,9 @@ constexpr db::statement select_show_by_id{
 constexpr db::statement lock_show_by_id{
     "tickets.lock_show_by_id", "select * from tickets.shows where show_id = $1 for no key update"};
 constexpr db::statement select_ticket_types_of_show{"tickets.select_kinds_of_show",
-    "select * from tickets.kinds where show_id = $1 and not is_pass order by number"};
+    "select * from tickets.ticket_types where show_id = $1 and not is_pass order by number"};
 constexpr db::statement select_organizer{"tickets.select_organizer", R"(
-    select coalesce((select p.seller from tickets.kinds k join billing.v_listed_products p on p.item_id = k.kind_id
+    select coalesce((select p.seller from tickets.ticket_types k join billing.v_listed_products p on p.item_id = k.kind_id
         where k.show_id = $1 and p.seller <> '' limit 1), (select name from catalog.v_school), '') as name)"};
 constexpr db::statement select_channels_of_show{"tickets.select_channels_of_show",
     "select coalesce(string_agg(title, ', ' order by title), '') as titles from telegram.v_show_channels where show_id = $1"};

@@ -24,7 +24,7 @@ constexpr db::statement select_delivery{"tickets.select_delivery", R"(
       array(select ticket_id from tickets.tickets where ticket_id = any (d.ticket_ids) order by nth) as ticket_ids, r.owner_id
     from tickets.deliveries d join tickets.tickets t on t.ticket_id = d.ticket_ids[1]
     cross join lateral (select case d.occasion when 'made' then t.buyer_id else t.holder_id end as owner_id) r
-    left join accounts.v_joined_accounts j on j.user_id = r.owner_id
+    left join accounts.v_merged_accounts j on j.user_id = r.owner_id
     join accounts.v_notice_settings s on s.user_id = coalesce(j.joined_to, r.owner_id)
     where d.fact = $1)"};
 

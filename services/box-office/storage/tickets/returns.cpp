@@ -42,17 +42,17 @@ constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers
 constexpr db::statement select_returns{"tickets.count_returns", R"(
     select b.currency, sum(p.pieces) as pieces, count(*) as orders,
       coalesce(sum(b.rest * p.pieces / (g.quantity - g.returned)) filter (where b.is_alone), 0)::bigint as amount
-    from tickets.kinds k join billing.v_bought_goods g on g.item_id = k.kind_id
+    from tickets.ticket_types k join billing.v_bought_goods g on g.item_id = k.kind_id
     join billing.v_return_terms b using (order_id)
     cross join lateral (select g.quantity - greatest(g.returned, count(*)) as pieces from tickets.tickets t
       where t.order_id = g.order_id and t.kind_id = k.kind_id and t.returned_by <> 'order') p
     where k.show_id = $1 and p.pieces > 0 group by b.currency order by b.currency)"};
 
 constexpr db::statement select_returned_show{
-    "tickets.is_show_returned", "select from tickets.returned_shows where show_id = $1"};
+    "tickets.is_show_returned", "select from tickets.refunded_shows where show_id = $1"};
 
 constexpr db::statement insert_returned_show{"tickets.return_show",
-    "insert into tickets.returned_shows (show_id, asked_by) values ($1, $2) on conflict do nothing"};
+    "insert into tickets.refunded_shows (show_id, asked_by) values ($1, $2) on conflict do nothing"};
 
 // A ticket that is being issued at this moment is left to the sweep.
 constexpr db::statement update_all_returned{"tickets.return_all", R"(

@@ -15,7 +15,7 @@ namespace {
 
 constexpr db::statement select_awaited_tickets{"tickets.awaited_tickets", R"(
     select distinct s.title from billing.v_bought_goods b
-    join tickets.kinds k on k.kind_id = b.item_id join tickets.shows s using (show_id)
+    join tickets.ticket_types k on k.kind_id = b.item_id join tickets.shows s using (show_id)
     where b.user_id = $1 and not exists (select from tickets.tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id))"};
 
 constexpr db::statement select_name_of_school{"tickets.name_of_school", "select name from catalog.v_school"};
@@ -31,7 +31,7 @@ constexpr db::statement delete_calendar_link{
     "tickets.drop_calendar_link", "delete from tickets.calendar_links where user_id = $1"};
 
 constexpr db::statement select_author_issued_session{"tickets.select_author_issued_session", R"(
-    select from accounts.v_lent_sessions where session_id = $1 and ($2::bigint is null or $2 <> all (courses)))"};
+    select from accounts.v_delegated_sessions where session_id = $1 and ($2::bigint is null or $2 <> all (courses)))"};
 
 constexpr db::statement select_calendar_owner{"tickets.calendar_owner", R"(
     select l.user_id, s.locale, s.time_zone from tickets.calendar_links l join accounts.v_students s using (user_id)
@@ -46,7 +46,7 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
         union select c.show_id from accounts.v_course_students u join tickets.shows c using (course_id)
         where u.user_id = $1 and u.has_access and c.audience = 'course'
         union select c.show_id from billing.v_bought_goods b
-        join tickets.kinds k on k.kind_id = b.item_id and k.season is not null
+        join tickets.ticket_types k on k.kind_id = b.item_id and k.season is not null
         join tickets.shows c on b.since < c.ends_at and b.until > c.starts_at
         join tickets.shows_without_pass z on z.show_id = c.show_id
         where b.user_id = $1 and $1 in (select user_id from tickets.season_holders(c)))

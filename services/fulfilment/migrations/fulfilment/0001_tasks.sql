@@ -72,7 +72,7 @@ create table files (
 );
 
 -- The outcome of each ended lease.
-create table lease_ends (
+create table lease_results (
     token bigint primary key,
     task_id uuid not null,
     worker_id uuid, -- null: it was cancelled before anybody had it
@@ -81,9 +81,9 @@ create table lease_ends (
     outcome text not null check (outcome in ('done', 'failed', 'expired', 'cancelled')),
     said text not null default '' -- the result, or why there is none
 );
-create unique index leases_one_result on lease_ends (task_id) where outcome = 'done';
-create index leases_by_task on lease_ends (task_id, token);
-create index leases_by_worker on lease_ends (worker_id, ended_at);
+create unique index leases_one_result on lease_results (task_id) where outcome = 'done';
+create index leases_by_task on lease_results (task_id, token);
+create index leases_by_worker on lease_results (worker_id, ended_at);
 
 create table workers (
     worker_id uuid primary key, -- the API key, or somebody's account; all zeros: the admin token
@@ -109,7 +109,7 @@ create table task_topics (
 create index task_topics_by_earlier on task_topics (reply_to) where reply_to is not null;
 
 -- The last notification of waiting work in each course.
-create table waiting_notices (
+create table backlog_notifications (
     course_id bigint primary key,
     told_at timestamptz not null
 );

@@ -7,7 +7,7 @@ create or replace view task_rows as
         t.ended_at, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
         coalesce(w.name, '') as worker
     from tasks t join packages p using (package_id) left join files f using (task_id)
-    left join lease_ends l on l.token = t.token left join workers w on w.worker_id = t.worker_id;
+    left join lease_results l on l.token = t.token left join workers w on w.worker_id = t.worker_id;
 
 -- The course's authors, and the members of its team who review homework.
 create or replace function reviewers_of(course bigint) returns table (user_id uuid) language sql stable as $$

@@ -11,7 +11,7 @@ create or replace view v_personal_data as
         'lesson', nullif(o.lesson_title, ''))) as data,
         array[p.course_id] as courses
     from tasks t join packages p using (package_id) left join files f using (task_id) left join task_topics o using (task_id)
-    left join lease_ends l on l.token = t.token;
+    left join lease_results l on l.token = t.token;
 
 -- Published for web-gateway: the homework shown on a lesson page. The paths are those of domain/url_paths.hpp.
 create or replace view v_lesson_tasks as
@@ -21,14 +21,14 @@ create or replace view v_lesson_tasks as
         case when t.state = 'done' then coalesce(l.said, '') else '' end as answer,
         '/work?task=' || t.task_id as path, '/work?package=' || t.package_id || '&reply_to=' || t.task_id as reply_path
     from tasks t join task_topics o using (task_id) join packages p using (package_id) left join files f using (task_id)
-    left join lease_ends l on l.token = t.token
+    left join lease_results l on l.token = t.token
     where t.state <> 'cancelled' and o.lesson_id is not null;
 
 -- Buyers read before they pay how much a package gives a day, and how soon the feedback comes.
 create or replace view v_allowances as select package_id as item_id, units_a_day, due_seconds from packages;
 
 -- Published for billing: a purchase whose attempt is used has no button for a refund.
-create or replace view v_used_units as
+create or replace view v_submissions as
     select order_id, package_id as item_id from tasks where state not in ('cancelled', 'failed');
 
 create or replace view v_today as

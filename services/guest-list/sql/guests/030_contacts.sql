@@ -17,4 +17,4 @@ create or replace view v_contact_activity as
         from guests
         union all select g.user_id, l.course_id, l.name, g.state, l.until, '/admin/guests/links/' || link_id, g.came_at
         from link_guests g join links l using (link_id)) g
-    left join catalog.v_course_heads c using (course_id);
+    left join catalog.v_course_titles c using (course_id);

@@ -1,15 +1,15 @@
 -- Whether events get lost, whether the student's path works from end to end, and how fast videos unlock.
 
 -- The event log cursor. It starts at the current end of the log.
-create table place_in_log (
+create table event_log_cursor (
     is_the_one boolean primary key default true check (is_the_one),
     xid xid8 not null,
     seq bigint not null
 );
-insert into place_in_log (xid, seq) values (pg_snapshot_xmin(pg_current_snapshot()), 0);
+insert into event_log_cursor (xid, seq) values (pg_snapshot_xmin(pg_current_snapshot()), 0);
 
 -- Events that came into a queue, and those that people have dropped from its dead letters.
-create table arrivals (
+create table queue_counts (
     queue text not null,
     hour timestamptz not null,
     came int not null default 0,
@@ -18,7 +18,7 @@ create table arrivals (
 );
 
 -- Events whose work has left no trace yet. Rows live for moments.
-create table awaited (
+create table pending_events (
     event_id uuid not null,
     queue text not null,
     type text not null,
@@ -33,7 +33,7 @@ create table awaited (
 );
 
 -- Timestamps of videos unlocked by passed lessons. Contains no names.
-create table videos (
+create table grant_timings (
     grant_id uuid primary key,
     course_id bigint not null,
     lesson_id bigint not null,
@@ -45,10 +45,10 @@ create table videos (
     told_at timestamptz,
     exported_at timestamptz -- exported to the trace collector
 );
-create index videos_by_time on videos (confirmed_at);
+create index grant_timings_by_time on grant_timings (confirmed_at);
 
 -- Canary runs. A run entitles the canary student to a lesson until the run locks it again.
-create table rounds (
+create table canary_runs (
     round_id uuid primary key, -- also the ID of the sync request
     user_id uuid not null,
     course_id bigint not null,
@@ -60,8 +60,8 @@ create table rounds (
     piece text not null default '', -- the component that failed
     detail text not null default ''
 );
-create index rounds_by_time on rounds (began_at);
-create index rounds_open on rounds (user_id) where opened_at is not null and closed_at is null;
+create index canary_runs_by_time on canary_runs (began_at);
+create index canary_runs_open on canary_runs (user_id) where opened_at is not null and closed_at is null;
 
 -- Outages that affected students.
 create table outages (

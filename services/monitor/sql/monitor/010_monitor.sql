@@ -2,19 +2,19 @@
 
 -- A school that enables monitor later sees its last day's figures at once. These videos bypass the event log, so they
 -- reach neither the counters behind the alerts nor the trace collector.
-insert into videos (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, exported_at)
+insert into grant_timings (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, exported_at)
     select grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at, now()
     from access.v_grants
     where lane = 'fresh' and seen_at is not null and confirmed_at > now() - interval '24 hours'
         and coalesce(passed_after, seen_at) > confirmed_at - interval '1 day'
-        and not exists (select from videos)
+        and not exists (select from grant_timings)
     on conflict do nothing;
 
 -- The entitlement expires even if no instance ends it.
 create or replace view v_entitlements as
     select user_id, course_id, lesson_id, opened_at as since, opened_at + interval '10 minutes' as until, 'canary' as source,
            false as by_rule, null::text as cause
-    from rounds where opened_at is not null and closed_at is null;
+    from canary_runs where opened_at is not null and closed_at is null;
 
 -- An outage concerns every author, so Today shows it.
 create or replace view v_today as
@@ -23,4 +23,4 @@ create or replace view v_today as
     from outages where ended_at is null;
 
 -- The canary student gets no certificate and is on no leaderboard.
-create or replace view v_canary as select user_id from rounds order by began_at desc limit 1;
+create or replace view v_canary as select user_id from canary_runs order by began_at desc limit 1;

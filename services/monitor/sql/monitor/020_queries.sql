@@ -6,7 +6,7 @@
 -- A page of the event log: after the first position, up to the second.
 create or replace function events_between(after_xid xid8, after_seq bigint, last_xid xid8, last_seq bigint)
 returns table (event jsonb, type text, data jsonb, recorded_at timestamptz) language sql stable as $$
-    select event, event->>'type', event->'data', recorded_at from accounts.v_feed
+    select event, event->>'type', event->'data', recorded_at from accounts.v_event_log
     where (xid, seq) > (after_xid, after_seq) and (xid, seq) <= (last_xid, last_seq) $$;
 
 -- Why a daemon may not have answered the canary: it has no connection, or our request has not left. Always one row.
@@ -18,4 +18,4 @@ language sql stable as $$
 -- The videos of the last 24 hours, with the seconds from the earliest moment that the pass may have happened.
 create or replace view recent_videos as
     select course_id, extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision as seconds
-    from videos where confirmed_at > now() - interval '24 hours';
+    from grant_timings where confirmed_at > now() - interval '24 hours';

@@ -1,7 +1,7 @@
 -- Click tracking for posts, including texts that the author pastes manually.
 
 -- A variant exported for a platform where no bot posts. It has its own tracking link.
-create table copies (
+create table text_exports (
     post_id uuid not null references posts on delete cascade,
     place text not null check (place in ('max', 'vk', 'other')),
     variant smallint not null check (variant in (1, 2)),
@@ -22,7 +22,7 @@ create index clicks_by_post on clicks (post_id);
 
 -- Keeps a visitor from counting twice within a day. The mark is 24 bits of a keyed hash: it differs from link to link,
 -- and hundreds of IPv4 addresses share each value.
-create table click_marks (
+create table click_fingerprints (
     code text not null,
     mark integer not null,
     hour timestamptz not null,

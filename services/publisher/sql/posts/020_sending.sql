@@ -59,7 +59,7 @@ create or replace view sending_today as
     group by 1, p.post_id;
 
 -- Computed from the rows alone, so the problem shows also while publisher or telegram-bot is down.
-create or replace view sending_faults as
+create or replace view sending_problems as
     select 'posts_overdue' as kind, course_id, null::uuid as user_id, min(since) as since, count(distinct post_id) as n,
         null::bigint as people, null::text as detail, null::jsonb as reasons
     from (select post_id, course_id, due_at as since from due_posts
@@ -82,7 +82,7 @@ language sql stable as $$
             'lessons', (select count(*) from learning.v_structure s
                 where s.course_id = any (w.whole_courses) and not s.vanished and w.courses <@ w.whole_courses))
     from billing.v_seller_courses c
-    join billing.v_shop_window w on w.seller_id = c.seller_id and c.course_id = any (w.courses)
+    join billing.v_storefront w on w.seller_id = c.seller_id and c.course_id = any (w.courses)
     join billing.v_product_terms t using (product_id) join billing.v_product_descriptions d using (product_id)
     where t.happens_at is null and not t.has_open_amount
 $$;
@@ -94,8 +94,8 @@ set plan_cache_mode = force_generic_plan as $$
 begin
     return (
         with kinds as materialized (
-            select w.prices, w.places_left from tickets.v_show_kinds k
-            cross join lateral (select * from billing.v_shop_window where product_id = k.kind_id offset 0) w
+            select w.prices, w.places_left from tickets.v_ticket_types k
+            cross join lateral (select * from billing.v_storefront where product_id = k.kind_id offset 0) w
             where k.show_id = show
         ), offered as (
             select prices from kinds
@@ -117,7 +117,7 @@ create or replace function facts_of(kind text, id text, course bigint) returns j
 declare
     as_uuid uuid := case when id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' then id end;
     as_number bigint := case when id ~ '^[1-9][0-9]{0,17}$' then id end;
-    course_title text := (select title from catalog.v_course_heads where course_id = course);
+    course_title text := (select title from catalog.v_course_titles where course_id = course);
     known jsonb;
 begin
     if kind = 'product' then

@@ -17,7 +17,7 @@ create or replace function draft_tokens_left(course bigint, tokens_a_day bigint)
 $$;
 
 -- The provider's latest outcome for each kind of draft, within a day.
-create or replace view drafts_faults as
+create or replace view drafts_problems as
     select 'model_' || failure as kind, null::bigint as course_id, null::uuid as user_id, min(finished_at) as since,
         null::bigint as n, null::bigint as people, null::text as detail, null::jsonb as reasons
     from (select distinct on (kind) failure, finished_at from drafts

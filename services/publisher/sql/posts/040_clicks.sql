@@ -6,13 +6,13 @@ create or replace view links as
         state in ('asked', 'sent', 'unsure') or sent_at is not null as is_out
     from placements
     union all
-    select code, post_id, variant, null, place, null, true from copies;
+    select code, post_id, variant, null, place, null, true from text_exports;
 
 -- The reader waits for this call, so it gives up on a lock soon.
 create or replace function count_click(of_code text, by_mark integer) returns void language plpgsql set lock_timeout = '500ms' as $$
 begin
     with link as (select code, post_id from posts.links where code = of_code and is_out),
-    marked as (insert into posts.click_marks select code, by_mark, date_trunc('hour', now(), 'UTC') from link
+    marked as (insert into posts.click_fingerprints select code, by_mark, date_trunc('hour', now(), 'UTC') from link
         on conflict do nothing returning hour)
     insert into posts.clicks as c (code, hour, post_id, clicks) select code, hour, post_id, 1 from link, marked
     on conflict (code, hour) do update set clicks = c.clicks + 1;

@@ -3,9 +3,9 @@
 create or replace view v_personal_data as
     select * from drafts_personal_data;
 
-create or replace view v_faults as
-    select * from drafts_faults
-    union all select * from sending_faults;
+create or replace view v_problems as
+    select * from drafts_problems
+    union all select * from sending_problems;
 
 create or replace view v_today as
     select *, null::text as title, null::text as time_zone, false as is_at_venue

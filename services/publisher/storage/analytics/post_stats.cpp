@@ -17,7 +17,7 @@ constexpr db::statement select_posts_with_results{"posts.select_posts_with_resul
     where ($1::bigint[] is null or course_id = any($1))
       and exists (select from posts.links l where l.post_id = p.post_id and l.is_out)
       and (send_at > now() - make_interval(days => $2)
-        or exists (select from posts.copies c where c.post_id = p.post_id and c.created_at > now() - make_interval(days => $2)))
+        or exists (select from posts.text_exports c where c.post_id = p.post_id and c.created_at > now() - make_interval(days => $2)))
     order by send_at desc limit 2000)"};
 
 // A row for each link and currency; a link without orders has one row, without a currency. A series is the posts with one

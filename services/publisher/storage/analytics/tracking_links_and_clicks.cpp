@@ -15,7 +15,7 @@ constexpr db::statement select_post_of_link{
 constexpr db::statement call_count_click{"posts.count_click", "select posts.count_click($1, $2)"};
 
 constexpr db::statement purge_old_clicks{"posts.purge_old_clicks", R"(
-    with marks as (delete from posts.click_marks where hour < now() - interval '25 hours'),
+    with marks as (delete from posts.click_fingerprints where hour < now() - interval '25 hours'),
     old as (delete from posts.clicks where hour > 'epoch' and hour < now() - interval '90 days' returning *)
     insert into posts.clicks as c (code, hour, post_id, clicks)
     select code, 'epoch', post_id, sum(clicks) from old group by code, post_id
@@ -27,10 +27,10 @@ constexpr db::statement select_post_targets{"posts.select_post_targets", R"(
     from posts.placements l join telegram.v_channels h using (channel_id) where l.post_id = $1)"};
 
 constexpr db::statement select_post_copies{"posts.select_post_copies",
-    "select place, variant, code from posts.copies where post_id = $1 order by created_at desc"};
+    "select place, variant, code from posts.text_exports where post_id = $1 order by created_at desc"};
 
 constexpr db::statement insert_post_copy{"posts.insert_post_copy",
-    "insert into posts.copies (post_id, place, variant) values ($1, $2, $3) on conflict do nothing"};
+    "insert into posts.text_exports (post_id, place, variant) values ($1, $2, $3) on conflict do nothing"};
 
 } // namespace
 

@@ -75,7 +75,7 @@ constexpr db::statement select_edited_courses{"posts.select_edited_courses", R"(
     where post_id = $1 and l.state <> 'withdrawn' and may_post_in(p, channel_id))"};
 constexpr db::statement delete_old_posts{"posts.delete_old_posts", R"(
     delete from posts where post_id in (select post_id from posts
-      where send_at < now() - case when state <> 'draft' or post_id in (select post_id from copies)
+      where send_at < now() - case when state <> 'draft' or post_id in (select post_id from text_exports)
         then interval '2 years' else interval '180 days' end
       limit 5000))"};
 

@@ -25,7 +25,7 @@ constexpr db::statement select_post_subjects{"posts.subjects_of", R"(
             'show' as kind, show_id::text as id, course_id, title from tickets.v_shows
         where state <> 'cancelled' and ends_at > now() - interval '30 days'
         union
-        select 0, null, 'none', '', course_id, null from catalog.v_course_heads
+        select 0, null, 'none', '', course_id, null from catalog.v_course_titles
         union
         select 2, null, 'course', course_id::text, course_id, null from products where is_course
         union
@@ -33,7 +33,7 @@ constexpr db::statement select_post_subjects{"posts.subjects_of", R"(
         union
         select 4, null, 'lesson', lesson_id::text, course_id, lesson_title
         from access.v_free_lessons join learning.v_structure using (course_id, lesson_id) where not vanished
-    ) s join catalog.v_course_heads c using (course_id)
+    ) s join catalog.v_course_titles c using (course_id)
     where $1::bigint[] is null or course_id = any ($1)
     order by s.rank, s.starts_at, c.title, s.title limit 500)"};
 

@@ -12,7 +12,7 @@
 
 namespace coursegate::rewards {
 
-// A row of rewards.designs, which explains the members.
+// A row of rewards.certificate_templates, which explains the members.
 struct design
 {
     base::uuid design_id{};

@@ -1,5 +1,5 @@
 // The certificate worker: consumes events that affect eligibility, sweeps every hour, and drains the queue table
-// `due`. Any number of instances may run at once.
+// `issuance_queue`. Any number of instances may run at once.
 //
 // A crash before an event's COMMIT: the event comes again. After it: the event enqueues the person again, and the
 // worker finds nothing to do. storage/certificates/issuance_queue.hpp says what a crash of the worker leaves.

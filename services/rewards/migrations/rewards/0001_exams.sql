@@ -33,7 +33,7 @@ create table questions (
 );
 create index questions_by_exam on questions (exam_id);
 
-create table sittings (
+create table exam_attempts (
     sitting_id uuid primary key,
     exam_id uuid not null references exams on delete cascade,
     user_id uuid not null,
@@ -50,14 +50,14 @@ create table sittings (
     stepik_user_id bigint, -- at the start: the free attempt is used for each account that links this id later
     given_back interval not null default '0' -- the time of outages, which ends_at includes
 );
-create unique index sittings_open on sittings (exam_id, user_id) where handed_in_at is null;
-create index sittings_by_user on sittings (user_id, exam_id);
-create index sittings_by_stepik_id on sittings (stepik_user_id, exam_id);
+create unique index exam_attempts_open on exam_attempts (exam_id, user_id) where handed_in_at is null;
+create index exam_attempts_by_user on exam_attempts (user_id, exam_id);
+create index exam_attempts_by_stepik_id on exam_attempts (stepik_user_id, exam_id);
 -- A person's attempts begin one after the other, under an advisory lock, so no attempt is used twice.
-create index sittings_by_order on sittings (order_id, exam_id) where order_id is not null;
+create index exam_attempts_by_order on exam_attempts (order_id, exam_id) where order_id is not null;
 
 create table answers (
-    sitting_id uuid not null references sittings on delete cascade,
+    sitting_id uuid not null references exam_attempts on delete cascade,
     nth integer not null, -- the question's index in sittings.questions, from 0
     question_id uuid not null,
     given jsonb not null, -- one, several: the options' indexes as drawn; text, number: a string
@@ -68,7 +68,7 @@ create table answers (
 );
 
 -- Attempts that the staff gave to a person, beside those that everybody has and those that were bought.
-create table given_tries (
+create table extra_attempts (
     exam_id uuid not null references exams on delete cascade,
     user_id uuid not null,
     tries integer not null check (tries > 0),

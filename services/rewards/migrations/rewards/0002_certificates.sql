@@ -6,7 +6,7 @@ create table signature_pictures (
     png bytea not null
 );
 
-create table designs (
+create table certificate_templates (
     design_id uuid primary key,
     courses bigint[] not null check (cardinality(courses) > 0), -- all of them must be finished
     exam_id uuid references exams,
@@ -25,7 +25,7 @@ create table designs (
 
 create table certificates (
     certificate_id uuid primary key,
-    design_id uuid not null references designs,
+    design_id uuid not null references certificate_templates,
     user_id uuid not null,
     code text not null unique, -- 12 random letters: the URL
     state text not null check (state in ('earned', 'issued', 'withdrawn')),
@@ -35,7 +35,7 @@ create table certificates (
     earned_at timestamptz not null, -- when the last lesson was passed
     is_earlier boolean not null default false, -- finished before the design was enabled, or the course connected
     issued_at timestamptz, -- of the first version
-    version integer not null default 0, -- the newest row of `issues`; 0: none yet
+    version integer not null default 0, -- the newest row of `certificate_versions`; 0: none yet
     name text, -- as typed for this certificate; null: the account's
     name_key text generated always as (accounts.search_key(name)) stored,
     is_corrected boolean not null default false, -- the holder has used the one correction
@@ -61,7 +61,7 @@ create table keys (
 );
 
 -- Each version as it was signed. No row changes; rows go only when their holder's account is deleted.
-create table issues (
+create table certificate_versions (
     certificate_id uuid not null references certificates on delete cascade,
     version integer not null,
     paper jsonb not null, -- domain/certificates/document_content.hpp
@@ -87,7 +87,7 @@ create table erased_credentials (
 
 -- Staff had revoked this certificate of an erased account. Rows are kept for a year.
 create table retained_revocations (
-    design_id uuid not null references designs on delete cascade,
+    design_id uuid not null references certificate_templates on delete cascade,
     user_id uuid not null,
     primary key (design_id, user_id)
 );
@@ -95,11 +95,11 @@ create table retained_revocations (
 create index certificates_revoked_by_staff on certificates (design_id, user_id) where withdrawn_by is not null;
 
 -- storage/certificates/issuance_queue.hpp
-create table due (
-    design_id uuid not null references designs on delete cascade,
+create table issuance_queue (
+    design_id uuid not null references certificate_templates on delete cascade,
     user_id uuid not null,
     is_bulk boolean not null, -- one of many at once: waits behind the other rows
     since timestamptz not null default now(), -- a row is not taken before this time
     primary key (design_id, user_id)
 );
-create index due_in_order on due (is_bulk, since);
+create index issuance_queue_in_order on issuance_queue (is_bulk, since);

@@ -10,7 +10,7 @@ create table gift_bots (
 );
 
 -- A row for each change of a gift in a bot's catalog. No row changes.
-create table sightings (
+create table gift_catalog_changes (
     sighting_id bigint generated always as identity primary key,
     bot text not null references gift_bots,
     gift_id text not null,
@@ -22,7 +22,7 @@ create table sightings (
     remaining bigint, -- null: unlimited
     total bigint
 );
-create index sightings_by_gift on sightings (bot, gift_id, sighting_id);
+create index gift_catalog_changes_by_gift on gift_catalog_changes (bot, gift_id, sighting_id);
 
 create table gift_watchers (
     bot text not null references gift_bots,
@@ -63,7 +63,7 @@ create table gift_rules (
     check (asks_first or (stars_a_day, stars_in_all, author_id) is not null)
 );
 
-create table purchases (
+create table gift_purchases (
     purchase_id uuid primary key,
     bot text not null references gift_bots,
     rule_id uuid references gift_rules on delete set null, -- null: a manual gift
@@ -84,10 +84,10 @@ create table purchases (
     asked_at timestamptz not null default now(),
     answered_at timestamptz
 );
-create unique index purchases_once on purchases (user_id, courses, new_gift_id, channel) nulls not distinct
+create unique index gift_purchases_once on gift_purchases (user_id, courses, new_gift_id, channel) nulls not distinct
     where holds_occasion and (user_id is not null or new_gift_id is not null);
-create index purchases_by_bot on purchases (bot, purchase_id);
-create index purchases_by_user on purchases (user_id);
-create index purchases_by_person on purchases (coalesce(user_id, erased_user_id));
-create index purchases_by_occasion on purchases (occasion_at);
-create index purchases_by_rule on purchases (rule_id, answered_at);
+create index gift_purchases_by_bot on gift_purchases (bot, purchase_id);
+create index gift_purchases_by_user on gift_purchases (user_id);
+create index gift_purchases_by_person on gift_purchases (coalesce(user_id, erased_user_id));
+create index gift_purchases_by_occasion on gift_purchases (occasion_at);
+create index gift_purchases_by_rule on gift_purchases (rule_id, answered_at);

@@ -8,7 +8,7 @@ create table ranked_courses (
 
 -- A cache of count_points() for each of leaderboard_participants().
 -- It may be emptied at any time: the daemon fills it again within seconds.
-create table standings (
+create table leaderboard_entries (
     course_id bigint not null references ranked_courses on delete cascade,
     stepik_user_id bigint not null,
     user_id uuid, -- null: only Stepik knows the student
@@ -19,10 +19,10 @@ create table standings (
     counted_at timestamptz not null default now(),
     primary key (course_id, stepik_user_id)
 );
-create index standings_by_user on standings (user_id) where user_id is not null;
+create index leaderboard_entries_by_user on leaderboard_entries (user_id) where user_id is not null;
 
 -- Students who have opted out of a course's leaderboard.
-create table hidden (
+create table leaderboard_opt_outs (
     course_id bigint not null,
     user_id uuid not null,
     primary key (user_id, course_id)

@@ -5,4 +5,4 @@ select set_config('search_path', 'rewards, public, ' || quote_ident(n.nspname), 
 
 create index certificates_by_upper_code on certificates (upper(code));
 create index certificates_by_name on certificates using gin (name_key gin_trgm_ops);
-create index issues_by_name on issues using gin (name_key gin_trgm_ops);
+create index certificate_versions_by_name on certificate_versions using gin (name_key gin_trgm_ops);

@@ -4,15 +4,15 @@
 create or replace function unused_paid_attempts(exam uuid, person uuid) returns table (order_id uuid) language sql stable as $$
     select b.order_id
     from accounts.v_bought_goods b, generate_series(1, b.quantity - b.returned
-        - (select count(*) from rewards.sittings s where s.order_id = b.order_id and s.exam_id = exam))
+        - (select count(*) from rewards.exam_attempts s where s.order_id = b.order_id and s.exam_id = exam))
     where b.user_id = person and b.item_id = exam and (b.until is null or b.until > now())
 $$;
 
 create or replace function free_attempts_left(exam uuid, person uuid) returns integer language sql stable as $$
     select greatest(0, e.tries
-        + (select coalesce(sum(g.tries), 0)::integer from rewards.given_tries g where g.exam_id = exam and g.user_id = any (p.ids))
+        + (select coalesce(sum(g.tries), 0)::integer from rewards.extra_attempts g where g.exam_id = exam and g.user_id = any (p.ids))
         - (select coalesce(sum(r.used), 0)::integer from rewards.retained_attempts r where r.exam_id = exam and r.user_id = any (p.ids))
-        - (select count(*)::integer from rewards.sittings s
+        - (select count(*)::integer from rewards.exam_attempts s
         where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = any (p.ids)
             or s.stepik_user_id = (select a.stepik_user_id from accounts.v_students a where a.user_id = person))))
     from rewards.exams e, (select array_agg(other_id) as ids from accounts.v_same_person where user_id = person) p
@@ -44,7 +44,7 @@ create or replace view timed_sittings as
             then greatest(0, extract(epoch from t.ends_at - statement_timestamp()) * 1000) else 0 end::bigint as ms_left,
         extract(epoch from s.given_back + o.outage)::integer as given_back_seconds,
         jsonb_array_length(s.questions) as question_count, s.pass_percent, s.right_count, s.is_passed
-    from sittings s
+    from exam_attempts s
     cross join exam_clock c
     cross join lateral (select case when s.handed_in_at is null
         then outage_duration(s.started_at, c.beat_at, statement_timestamp()) else interval '0' end as outage) o
@@ -62,9 +62,9 @@ create or replace view sittings_personal_data as
                     from jsonb_array_elements(a.given) picked) end) order by a.nth)
             from answers a where a.sitting_id = s.sitting_id)) as data,
         array[e.course_id] as courses
-    from sittings s join exams e using (exam_id);
+    from exam_attempts s join exams e using (exam_id);
 
-create or replace view given_tries_personal_data as
-    select g.user_id, jsonb_build_object('exam', e.title, 'given_tries', g.tries, 'given_at', g.given_at) as data,
+create or replace view extra_attempts_personal_data as
+    select g.user_id, jsonb_build_object('exam', e.title, 'extra_attempts', g.tries, 'given_at', g.given_at) as data,
         null::bigint[] as courses
-    from given_tries g join exams e using (exam_id);
+    from extra_attempts g join exams e using (exam_id);

@@ -2,7 +2,7 @@
 
 create or replace view revoked_versions as
     select certificate_id, i.credential_id, case c.state when 'withdrawn' then 'withdrawn' else 'replaced' end as reason
-    from certificates c join issues i using (certificate_id) where c.state = 'withdrawn' or i.version < c.version;
+    from certificates c join certificate_versions i using (certificate_id) where c.state = 'withdrawn' or i.version < c.version;
 
 create or replace function erase_certificates(ids uuid[]) returns void language sql as $$
     select from rewards.certificates where certificate_id = any (ids) order by certificate_id for update;
@@ -39,8 +39,8 @@ create or replace view v_certificates as
     select c.user_id, c.design_id, d.courses, coalesce(i.paper ->> 'title', d.title) as title, d.exam_id, c.code,
            c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared,
            (i.paper ->> 'date')::timestamptz as completed_at
-    from certificates c join designs d using (design_id)
-    left join issues i using (certificate_id, version)
+    from certificates c join certificate_templates d using (design_id)
+    left join certificate_versions i using (certificate_id, version)
     where d.is_on or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
 
 create or replace view certificates_personal_data as
@@ -48,14 +48,14 @@ create or replace view certificates_personal_data as
         'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'withdrawn_at', c.withdrawn_at,
         'withdrawn_reason', c.withdrawn_reason, 'stepik_user_id', c.stepik_user_id,
         'versions', (select jsonb_agg(i.paper || jsonb_build_object('jws', i.jws) order by i.version)
-            from issues i where i.certificate_id = c.certificate_id))) as data,
+            from certificate_versions i where i.certificate_id = c.certificate_id))) as data,
         null::bigint[] as courses
-    from certificates c join designs d using (design_id);
+    from certificates c join certificate_templates d using (design_id);
 
-create or replace view certificates_faults as
+create or replace view certificates_problems as
     select 'certificates' as kind, null::bigint as course_id, null::uuid as user_id, min(since) as since,
         count(*) as n, 0::bigint as people, null::text as detail, null::jsonb as reasons
-    from due where since < now() - interval '5 minutes' having count(*) > 0;
+    from issuance_queue where since < now() - interval '5 minutes' having count(*) > 0;
 
 -- For the dashboard and the bot. `path` is the page of the student's next step. A POST to `publish_path` makes a
 -- private certificate public.
@@ -67,17 +67,17 @@ create or replace view v_awards as
             when missing[1] = 'exam' and exam_id is not null then '/exams/' || exam_id else '/certificates' end as path
     from v_certificates;
 
-create or replace view v_award_courses as select unnest(courses) as course_id, '/certificates' as path from designs where is_on;
+create or replace view v_award_courses as select unnest(courses) as course_id, '/certificates' as path from certificate_templates where is_on;
 
 create or replace view certificates_today as
     select 'certificate_issued' as kind, d.courses, c.issued_at as since, '/admin/rewards' as path,
            null::text as currency, null::bigint as amount
-    from certificates c join designs d using (design_id)
+    from certificates c join certificate_templates d using (design_id)
     where c.issued_at > now() - interval '25 hours' and c.state = 'issued'
     union all
     -- The student has a day to type the name. After a month the line stops asking the staff.
     select 'certificate_without_name', d.courses, c.earned_at, '/admin/rewards/certificates/' || c.certificate_id,
            null, null
-    from certificates c join designs d using (design_id)
+    from certificates c join certificate_templates d using (design_id)
     where c.missing = '{name}' and c.state = 'earned' and d.is_on
       and c.earned_at between now() - interval '30 days' and now() - interval '1 day';

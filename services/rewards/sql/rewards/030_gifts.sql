@@ -3,7 +3,7 @@
 create or replace view gifts_personal_data as
     select user_id, jsonb_build_object('gift', emoji, 'stars', stars, 'for_courses', courses, 'state', state,
         'at', asked_at) as data, null::bigint[] as courses
-    from purchases where user_id is not null and channel is null and state <> 'skipped'
+    from gift_purchases where user_id is not null and channel is null and state <> 'skipped'
     union all
     select user_id, jsonb_build_object('told_of_new_gifts_of_bot', bot), null from gift_watchers
     union all

@@ -5,7 +5,7 @@ create or replace view searchable_certificates as
         '/admin/rewards/certificates/' || c.certificate_id as path,
         case c.state when 'earned' then 'Awaiting certificate' when 'withdrawn' then 'Certificate revoked' end as note,
         c.user_id, coalesce(i.paper ->> 'name', c.name) as name, c.earned_at, i.name_key as issued_name_key
-    from certificates c join designs d using (design_id) left join issues i using (certificate_id, version)
+    from certificates c join certificate_templates d using (design_id) left join certificate_versions i using (certificate_id, version)
     where d.is_on or c.state <> 'earned';
 
 -- The name on a certificate may be neither the one that was typed for it, nor what the account has today.
@@ -22,7 +22,7 @@ create or replace view v_search_results (kind, courses, title, path, note, user_
         select 'exam_result', array[e.course_id], e.title, '/admin/rewards/exams/' || e.exam_id || '/participants?student=' || s.user_id,
             case when s.is_passed then 'Exam passed' end as note, s.user_id, null, s.last_started_at, s.user_id, null, null, null
         from exams e join (select exam_id, user_id, bool_or(is_passed) as is_passed, max(started_at) as last_started_at
-            from sittings where not is_trial group by exam_id, user_id) s using (exam_id)) r;
+            from exam_attempts where not is_trial group by exam_id, user_id) s using (exam_id)) r;
 
 create or replace view v_staff_pages as
     select '/admin/rewards/exams' as path, 'Exams' as page_name

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t submit_batch_size = 25;
 
 constexpr db::statement select_any_open_attempt{"rewards.select_any_open_attempt", R"(
-    select from rewards.sittings where handed_in_at is null limit 1)"};
+    select from rewards.exam_attempts where handed_in_at is null limit 1)"};
 
 // No row: web-gateway is down, so the outage goes on.
 constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
@@ -21,15 +21,15 @@ constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
 constexpr db::statement update_exam_heartbeat{"rewards.update_exam_heartbeat", R"(
     with lost as (
         select s.sitting_id, rewards.outage_duration(s.started_at, c.beat_at, statement_timestamp()) as outage
-        from rewards.sittings s, rewards.exam_clock c where s.handed_in_at is null),
+        from rewards.exam_attempts s, rewards.exam_clock c where s.handed_in_at is null),
     given as (
-        update rewards.sittings s set ends_at = s.ends_at + l.outage, given_back = s.given_back + l.outage
+        update rewards.exam_attempts s set ends_at = s.ends_at + l.outage, given_back = s.given_back + l.outage
         from lost l where s.sitting_id = l.sitting_id and l.outage > interval '0' and s.handed_in_at is null)
     update rewards.exam_clock set beat_at = statement_timestamp())"};
 
 // Another instance takes the rows that this one has not locked.
 constexpr db::statement lock_overdue_attempts{"rewards.lock_overdue_attempts", R"(
-    select s.sitting_id from rewards.sittings s join rewards.timed_sittings t using (sitting_id)
+    select s.sitting_id from rewards.exam_attempts s join rewards.timed_sittings t using (sitting_id)
     where s.handed_in_at is null and t.handed_in_at is null and not t.is_open
     limit $1 for no key update of s skip locked)"};
 

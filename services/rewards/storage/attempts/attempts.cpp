@@ -24,16 +24,16 @@ namespace {
 
 // An attempt that the staff gave after the last attempt ends the pause.
 constexpr db::statement select_taker{"rewards.taker", R"(
-    select exists (select from rewards.designs d where d.exam_id = $1 and d.is_on) as is_offered,
-        exists (select from rewards.designs d join rewards.certificates c using (design_id)
+    select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_on) as is_offered,
+        exists (select from rewards.certificate_templates d join rewards.certificates c using (design_id)
             where d.exam_id = $1 and d.is_on and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
         rewards.attempts_left($1, $2) as tries_left,
         (select max(s.handed_in_at + make_interval(mins => $3))
-            from (select user_id, exam_id, handed_in_at from rewards.sittings where not is_trial
+            from (select user_id, exam_id, handed_in_at from rewards.exam_attempts where not is_trial
                 union all select user_id, exam_id, handed_in_at from rewards.retained_attempts) s
             where s.exam_id = $1 and s.user_id = any (array(select other_id from accounts.v_same_person where user_id = $2))
                 and s.handed_in_at + make_interval(mins => $3) > now()
-                and not exists (select from rewards.given_tries g
+                and not exists (select from rewards.extra_attempts g
                     where g.exam_id = $1 and g.user_id = $2 and g.given_at > s.handed_in_at)) as pause_until)"};
 
 constexpr db::statement select_taker_attempts{"rewards.select_taker_attempts", R"(
@@ -41,17 +41,17 @@ constexpr db::statement select_taker_attempts{"rewards.select_taker_attempts", R
     order by handed_in_at is null desc, started_at desc)"};
 
 constexpr db::statement select_taker_exams{"rewards.taker_exams", R"(
-    select d.exam_id from rewards.designs d join rewards.certificates c using (design_id)
+    select d.exam_id from rewards.certificate_templates d join rewards.certificates c using (design_id)
     where c.user_id = $1 and c.state <> 'withdrawn' and d.is_on and d.exam_id is not null
-    union select exam_id from rewards.sittings where user_id = $1
+    union select exam_id from rewards.exam_attempts where user_id = $1
     order by exam_id)"};
 
 constexpr db::statement lock_taker_attempts{"rewards.lock_taker", R"(
-    select pg_advisory_xact_lock(hashtextextended('rewards.sittings/' || other_id, 0))
+    select pg_advisory_xact_lock(hashtextextended('rewards.exam_attempts/' || other_id, 0))
     from accounts.v_same_person where user_id = $1 order by other_id)"};
 
 constexpr db::statement delete_trials{"rewards.delete_trials", R"(
-    delete from rewards.sittings where exam_id = $1 and user_id = $2 and is_trial)"};
+    delete from rewards.exam_attempts where exam_id = $1 and user_id = $2 and is_trial)"};
 
 // No row: a refund has just taken the last attempt.
 constexpr db::statement insert_attempt{"rewards.insert_attempt", R"(
@@ -59,7 +59,7 @@ constexpr db::statement insert_attempt{"rewards.insert_attempt", R"(
         select null::uuid as order_id where $7 or rewards.free_attempts_left($2, $3) > 0
         union all select order_id from rewards.unused_paid_attempts($2, $3)
         order by order_id nulls first limit 1)
-    insert into rewards.sittings
+    insert into rewards.exam_attempts
         (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, is_trial, order_id, stepik_user_id)
     select $1, $2, $3, $4, $5, now() + make_interval(mins => $6), $7, order_id,
         (select stepik_user_id from accounts.v_students where user_id = $3) from try
@@ -70,7 +70,7 @@ constexpr db::statement select_own_attempt{"rewards.select_own_attempt", R"(
 
 constexpr db::statement select_attempt_questions{"rewards.select_attempt_questions", R"(
     select q.asked, a.given, coalesce(a.version, 0) as version
-    from rewards.sittings s
+    from rewards.exam_attempts s
     cross join jsonb_array_elements(s.questions) with ordinality as q (asked, place)
     left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = q.place - 1
     where s.sitting_id = $1 order by q.place)"};
@@ -79,7 +79,7 @@ constexpr db::statement select_attempt_questions{"rewards.select_attempt_questio
 constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
     select coalesce(l.lesson_id, 0) as lesson_id, coalesce(l.lesson_title, '') as title, count(*) as asked,
         count(*) filter (where a.is_right is not true) as missed
-    from rewards.sittings s
+    from rewards.exam_attempts s
     cross join jsonb_array_elements(s.questions) with ordinality as drawn (question, place)
     left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = drawn.place - 1
     left join rewards.questions q on q.question_id = (drawn.question ->> 'question_id')::uuid
@@ -88,7 +88,7 @@ constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
 
 // This lock serializes saving answers and submitting an attempt, so every confirmed answer is graded.
 constexpr db::statement lock_attempt_question{"rewards.lock_attempt_question", R"(
-    select questions -> $3::integer as asked from rewards.sittings where sitting_id = $1 and user_id = $2 for no key update)"};
+    select questions -> $3::integer as asked from rewards.exam_attempts where sitting_id = $1 and user_id = $2 for no key update)"};
 
 constexpr db::statement upsert_answer{"rewards.save_answer", R"(
     with written as (
@@ -102,22 +102,22 @@ constexpr db::statement upsert_answer{"rewards.save_answer", R"(
 
 constexpr db::statement lock_open_attempt{"rewards.lock_open_attempt", R"(
     select s.exam_id, s.user_id, s.pass_percent, s.is_trial, e.title, e.course_id
-    from rewards.sittings s join rewards.exams e using (exam_id)
+    from rewards.exam_attempts s join rewards.exams e using (exam_id)
     where s.sitting_id = $1 and s.handed_in_at is null for no key update of s)"};
 
 constexpr db::statement close_attempt{"rewards.close_attempt", R"(
     with graded as (update rewards.answers set is_right = ($2::boolean[])[nth + 1] where sitting_id = $1)
-    update rewards.sittings set handed_in_at = clock_timestamp(), right_count = $3, is_passed = $4 where sitting_id = $1)"};
+    update rewards.exam_attempts set handed_in_at = clock_timestamp(), right_count = $3, is_passed = $4 where sitting_id = $1)"};
 
 constexpr db::statement select_colliding_attempts{"rewards.select_colliding_attempts", R"(
-    select f.sitting_id from rewards.sittings f join rewards.sittings t using (exam_id)
+    select f.sitting_id from rewards.exam_attempts f join rewards.exam_attempts t using (exam_id)
     where f.user_id = $1 and t.user_id = $2 and f.handed_in_at is null and t.handed_in_at is null)"};
 
 constexpr db::statement move_attempts{"rewards.move_attempts", R"(
-    update rewards.sittings set user_id = $2 where user_id = $1)"};
+    update rewards.exam_attempts set user_id = $2 where user_id = $1)"};
 
 constexpr db::statement delete_attempts{"rewards.delete_attempts", R"(
-    delete from rewards.sittings where user_id = $1)"};
+    delete from rewards.exam_attempts where user_id = $1)"};
 
 nlohmann::json parse_json_column(const pqxx::row& row, const char* name)
 {

@@ -1,4 +1,4 @@
-// Taking an exam: rewards.sittings and rewards.answers as a student changes them. Each function is a part of one
+// Taking an exam: rewards.exam_attempts and rewards.answers as a student changes them. Each function is a part of one
 // transaction, so a crash before COMMIT leaves nothing, and each may be called again after a lost response.
 #pragma once
 

@@ -9,7 +9,7 @@ namespace {
 
 // This waits for a worker that holds one of the rows, so the next statement sees what the worker has issued.
 constexpr db::statement delete_due_of_user{
-    "rewards.delete_due_of_user", "delete from rewards.due where user_id = $1"};
+    "rewards.delete_due_of_user", "delete from rewards.issuance_queue where user_id = $1"};
 
 constexpr db::statement erase_younger_certificates{"rewards.erase_younger_certificates", R"(
     select rewards.erase_certificates(array(select certificate_id from rewards.certificates

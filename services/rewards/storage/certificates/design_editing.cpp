@@ -25,21 +25,21 @@ namespace {
 
 constexpr std::int64_t max_designs_per_course = 20;
 
-// This lock lets the worker add certificates: the worker holds rows of `due` meanwhile, for which a change of the
+// This lock lets the worker add certificates: the worker holds rows of `issuance_queue` meanwhile, for which a change of the
 // design may wait.
 constexpr db::statement lock_design_row{
-    "rewards.lock_design_row", "select from rewards.designs where design_id = $1 for no key update"};
+    "rewards.lock_design_row", "select from rewards.certificate_templates where design_id = $1 for no key update"};
 
 constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
-    select from rewards.designs d, unnest(d.courses) as course
+    select from rewards.certificate_templates d, unnest(d.courses) as course
     where d.design_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
 constexpr db::statement select_courses_with_sold_design{"rewards.courses_with_sold_design", R"(
-    select distinct course_id from rewards.designs, unnest(courses) as course_id
+    select distinct course_id from rewards.certificate_templates, unnest(courses) as course_id
     where is_sold and course_id = any ($1::bigint[]))"};
 
 constexpr db::statement upsert_design{"rewards.save_design", R"(
-    insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
+    insert into rewards.certificate_templates (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
     on conflict (design_id) do update set courses = excluded.courses, exam_id = excluded.exam_id,
       language = excluded.language, title = excluded.title, text = excluded.text, signer = excluded.signer,
@@ -47,16 +47,16 @@ constexpr db::statement upsert_design{"rewards.save_design", R"(
 
 // Students who already meet the new requirements count as earlier graduates, as when the design was enabled.
 constexpr db::statement restart_design{"rewards.restart_design",
-    "update rewards.designs set since = now(), tells_earlier = $2 where design_id = $1"};
+    "update rewards.certificate_templates set since = now(), tells_earlier = $2 where design_id = $1"};
 
 constexpr db::statement insert_signature{"rewards.add_signature",
     "insert into rewards.signature_pictures (sha256, png) values ($1, decode($2, 'hex')) on conflict do nothing"};
 constexpr db::statement update_signature{
-    "rewards.set_signature", "update rewards.designs set signature = $2 where design_id = $1"};
+    "rewards.set_signature", "update rewards.certificate_templates set signature = $2 where design_id = $1"};
 constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
     delete from rewards.signature_pictures where sha256 = $1
-      and not exists (select from rewards.designs where signature = $1)
-      and not exists (select from rewards.issues where paper ->> 'signature' = $1))"};
+      and not exists (select from rewards.certificate_templates where signature = $1)
+      and not exists (select from rewards.certificate_versions where paper ->> 'signature' = $1))"};
 
 constexpr db::statement select_design_use{"rewards.design_use", R"(
     select from rewards.certificates where design_id = $1 and state <> 'earned'
@@ -64,7 +64,7 @@ constexpr db::statement select_design_use{"rewards.design_use", R"(
 
 constexpr db::statement delete_design_rows{"rewards.delete_design", R"(
     with earned as (delete from rewards.certificates where design_id = $1 and state = 'earned')
-    delete from rewards.designs where design_id = $1)"};
+    delete from rewards.certificate_templates where design_id = $1)"};
 
 site::request_error design_not_found_error()
 {

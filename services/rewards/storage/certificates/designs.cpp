@@ -16,17 +16,17 @@ BOOST_DESCRIBE_STRUCT(design, (),
 namespace {
 
 constexpr db::statement select_one_design{
-    "rewards.design", "select * from rewards.designs where design_id = $1"};
+    "rewards.design", "select * from rewards.certificate_templates where design_id = $1"};
 
 constexpr db::statement select_all_designs{
-    "rewards.all_designs", "select * from rewards.designs order by created_at, design_id"};
+    "rewards.all_designs", "select * from rewards.certificate_templates order by created_at, design_id"};
 
 constexpr db::statement update_design_on{"rewards.switch_design_on", R"(
-    update rewards.designs set is_on = true, since = now(), tells_earlier = $2
+    update rewards.certificate_templates set is_on = true, since = now(), tells_earlier = $2
     where design_id = $1 and not is_on returning *)"};
 
 constexpr db::statement update_design_off{"rewards.switch_design_off",
-    "update rewards.designs set is_on = false where design_id = $1 and is_on returning *"};
+    "update rewards.certificate_templates set is_on = false where design_id = $1 and is_on returning *"};
 
 void audit_design_toggle(db::transaction& tx, const site::actor& by, const design& d)
 {

@@ -15,7 +15,7 @@ namespace {
 constexpr db::statement select_design_lessons{"rewards.lessons_of_design", R"(
     select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.vanished
     from unnest($1::bigint[]) with ordinality as c (course_id, nth)
-    left join catalog.v_course_heads h using (course_id) left join learning.v_structure s using (course_id)
+    left join catalog.v_course_titles h using (course_id) left join learning.v_structure s using (course_id)
     order by c.nth, s.module_position, s.lesson_position)"};
 
 // $1: the design, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the people;
@@ -47,7 +47,7 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
         (select g.order_id from accounts.v_bought_goods g where g.user_id = p.user_id and g.item_id = $1 limit 1)) as paid_order_id,
       c.certificate_id, coalesce(c.state, '') as state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_earlier,
       coalesce(c.courses @> $2, false) as has_earned, c.withdrawn_at is not null and c.withdrawn_by is null as is_refunded,
-      exists (select from rewards.issues i join rewards.keys k on k.number = i.key_number
+      exists (select from rewards.certificate_versions i join rewards.keys k on k.number = i.key_number
         where i.certificate_id = c.certificate_id and i.version = c.version and k.stolen_at is not null) as is_key_stolen
     from people p
     left join rewards.certificates c on c.design_id = $1 and c.user_id = p.user_id
@@ -61,7 +61,7 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
           and ((l.course_id, l.lesson_id) in (select * from unnest($4::bigint[], $5::bigint[]))) is true) one) done
     left join lateral (
       select e.title, s.right_count * 100 / greatest(1, jsonb_array_length(s.questions)) as percent, s.pass_percent, s.handed_in_at
-      from rewards.sittings s join rewards.exams e using (exam_id)
+      from rewards.exam_attempts s join rewards.exams e using (exam_id)
       where s.exam_id = $3::uuid and s.user_id = p.user_id and s.is_passed and not s.is_trial
       order by percent desc, s.handed_in_at limit 1) x on true)"};
 

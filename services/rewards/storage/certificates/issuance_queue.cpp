@@ -16,15 +16,15 @@ namespace {
 // Each upsert locks a row that exists. The worker skips that row until the marking transaction has committed, and
 // so never deletes a row before it can read the fact that the row stands for.
 constexpr db::statement upsert_due_person{"rewards.mark_due", R"(
-    insert into rewards.due as u (design_id, user_id, is_bulk)
-    select d.design_id, $1, false from rewards.designs d
+    insert into rewards.issuance_queue as u (design_id, user_id, is_bulk)
+    select d.design_id, $1, false from rewards.certificate_templates d
     where d.is_on or d.is_sold or d.design_id in (select design_id from rewards.certificates where user_id = $1)
     order by 1
     on conflict (design_id, user_id) do update set is_bulk = false, since = least(u.since, excluded.since))"};
 
 constexpr db::statement upsert_due_pass{"rewards.mark_pass_due", R"(
-    insert into rewards.due as u (design_id, user_id, is_bulk)
-    select d.design_id, s.user_id, $3 from rewards.designs d, accounts.v_students s
+    insert into rewards.issuance_queue as u (design_id, user_id, is_bulk)
+    select d.design_id, s.user_id, $3 from rewards.certificate_templates d, accounts.v_students s
     where $1 = any(d.courses) and (d.is_on or d.is_sold) and s.stepik_user_id = $2
     order by 1
     on conflict (design_id, user_id) do update
@@ -33,21 +33,21 @@ constexpr db::statement upsert_due_pass{"rewards.mark_pass_due", R"(
 // $3: the rows lead to notifications. After the first fifty, ten of them become due in a second. That is a third of
 // what Telegram takes from a bot, so no queue of messages builds up in front of other notifications.
 constexpr db::statement upsert_due_batch{"rewards.mark_batch_due", R"(
-    insert into rewards.due as u (design_id, user_id, is_bulk, since)
+    insert into rewards.issuance_queue as u (design_id, user_id, is_bulk, since)
     select $1, user_id, true, now() + case when $3 then greatest(0, nth - 50) else 0 end * interval '100 ms'
     from unnest($2::uuid[]) with ordinality as p (user_id, nth) order by 2
     on conflict (design_id, user_id) do update set since = u.since)"};
 
 constexpr db::statement claim_due_rows{"rewards.claim_due_rows", R"(
-    with taken as materialized (select design_id, user_id from rewards.due where since <= now()
+    with taken as materialized (select design_id, user_id from rewards.issuance_queue where since <= now()
       order by is_bulk, since limit $1 for update skip locked)
-    delete from rewards.due u using taken t where u.design_id = t.design_id and u.user_id = t.user_id
+    delete from rewards.issuance_queue u using taken t where u.design_id = t.design_id and u.user_id = t.user_id
     returning u.design_id, u.user_id, u.is_bulk,
-      exists (select from accounts.v_ended_accounts j join rewards.certificates c using (user_id)
+      exists (select from accounts.v_closed_accounts j join rewards.certificates c using (user_id)
         where j.joined_to = u.user_id and c.design_id = u.design_id) as awaits_join)"};
 
 constexpr db::statement select_due_lag{"rewards.due_lag",
-    "select (date_part('epoch', now() - min(since)) * 1000000)::bigint as microseconds from rewards.due"};
+    "select (date_part('epoch', now() - min(since)) * 1000000)::bigint as microseconds from rewards.issuance_queue"};
 
 void wake_worker_if_enqueued(db::transaction& tx, const pqxx::result& marked)
 {

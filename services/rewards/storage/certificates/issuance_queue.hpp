@@ -1,4 +1,4 @@
-// The issuance queue (table `due`): people whose certificate may have to change. A row only names the person; the
+// The issuance queue (table `issuance_queue`): people whose certificate may have to change. A row only names the person; the
 // worker reads the facts. So a duplicate or late event changes nothing, and the sweep makes up for a lost one.
 #pragma once
 

@@ -18,7 +18,7 @@ namespace coursegate::rewards {
 // (domain/certificates/issuance_decision.hpp). `is_bulk`: no act of these people has caused the call, so earlier
 // graduates are notified only if the design says so.
 //
-// Two transactions must not make the same certificate: the caller holds the people's rows in `due`, or the lock of a
+// Two transactions must not make the same certificate: the caller holds the people's rows in `issuance_queue`, or the lock of a
 // certificate that exists.
 void reconcile_certificates(db::transaction& tx, const signing_context& signing, const design& d,
     const std::vector<base::uuid>& user_ids, bool is_bulk);

@@ -16,10 +16,10 @@ constexpr db::statement select_holders{"rewards.holders", R"(
       coalesce(i.paper ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
     from (select certificate_id, design_id, user_id, code, state, missing, version, shared_at, earned_at, issued_at,
         withdrawn_at, withdrawn_reason, name as typed_name, name_key from rewards.certificates) c
-    join rewards.designs d using (design_id)
+    join rewards.certificate_templates d using (design_id)
     join accounts.v_emails e using (user_id)
     join accounts.v_names n using (user_id)
-    left join rewards.issues i using (certificate_id, version),
+    left join rewards.certificate_versions i using (certificate_id, version),
     lateral (select coalesce(i.paper ->> 'name', c.typed_name, trim(concat_ws(' ', n.first_name, n.last_name)))
       as name) shown
     where ($1::bigint[] is null or d.courses <@ $1) and (d.is_on or c.state <> 'earned')
@@ -38,7 +38,7 @@ constexpr db::statement select_holder_counts{"rewards.holder_counts", R"(
       count(*) filter (where c.state = 'earned') as earned,
       count(*) filter (where c.state = 'withdrawn') as withdrawn,
       count(*) filter (where c.earned_at >= $2) as recent
-    from rewards.certificates c join rewards.designs d using (design_id)
+    from rewards.certificates c join rewards.certificate_templates d using (design_id)
     where ($1::bigint[] is null or d.courses <@ $1) and (d.is_on or c.state <> 'earned')
     group by design_id)"};
 

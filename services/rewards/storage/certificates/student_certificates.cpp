@@ -15,7 +15,7 @@ namespace coursegate::rewards {
 namespace {
 
 constexpr db::statement select_pending_certificates{"holdings.prospects", R"(
-    select d.design_id, c.code from designs d
+    select d.design_id, c.code from certificate_templates d
     left join certificates c on c.design_id = d.design_id and c.user_id = $1
     where d.is_on and (c.state = 'earned' or c.state is null and exists (
       select from accounts.v_course_students s where s.user_id = $1 and s.course_id = any (d.courses)

@@ -19,14 +19,14 @@ BOOST_DESCRIBE_STRUCT(revocation, (), (credential_id, reason))
 namespace {
 
 constexpr db::statement select_signed_version{"rewards.signed_version", R"(
-    select certificate_id, paper from rewards.issues where credential_id = $1 and jws = $2)"};
+    select certificate_id, paper from rewards.certificate_versions where credential_id = $1 and jws = $2)"};
 
 constexpr db::statement select_revocations{"rewards.revocations", R"(
     select credential_id, reason from rewards.revoked_versions
     union all select credential_id, reason from rewards.erased_credentials order by 1)"};
 
 constexpr db::statement select_latest_document{"rewards.select_latest_document", R"(
-    select i.paper from rewards.issues i where i.version = 1 and i.certificate_id = (
+    select i.paper from rewards.certificate_versions i where i.version = 1 and i.certificate_id = (
       select certificate_id from rewards.certificates where design_id = $1 and issued_at is not null
       order by issued_at desc limit 1))"};
 

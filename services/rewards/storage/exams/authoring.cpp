@@ -28,15 +28,15 @@ constexpr db::statement lock_exam_to_delete{
 
 constexpr db::statement insert_exam{"rewards.make_exam", R"(
     insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)
-    select $1, course_id, $3, $4, $5, $6, $7, $8 from catalog.v_course_heads where course_id = $2)"};
+    select $1, course_id, $3, $4, $5, $6, $7, $8 from catalog.v_course_titles where course_id = $2)"};
 
 constexpr db::statement update_exam{"rewards.change_exam", R"(
     update rewards.exams set title = $2, draw = $3, minutes = $4, pass_percent = $5, tries = $6, pause_minutes = $7
     where exam_id = $1)"};
 
 constexpr db::statement select_exam_use{"rewards.exam_use", R"(
-    select exists (select from rewards.designs where exam_id = $1) as is_required,
-      exists (select from rewards.sittings where exam_id = $1 and handed_in_at is null and not is_trial) as is_sat)"};
+    select exists (select from rewards.certificate_templates where exam_id = $1) as is_required,
+      exists (select from rewards.exam_attempts where exam_id = $1 and handed_in_at is null and not is_trial) as is_sat)"};
 
 constexpr db::statement select_exam_products{
     "rewards.exam_products", "select from catalog.v_item_offers where item_id = $1"};

@@ -27,7 +27,7 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
       select distinct on (q.question_id, s.user_id) q.question_id, d.drawn -> 'options' as options, a.given,
         coalesce(a.is_right, false)::int as is_right,
         (s.right_count - coalesce(a.is_right, false)::int)::float8 / nullif(s.size - 1, 0) as rest
-      from (select *, jsonb_array_length(questions) as size from rewards.sittings
+      from (select *, jsonb_array_length(questions) as size from rewards.exam_attempts
             where exam_id = $1 and handed_in_at is not null and not is_trial order by started_at desc limit 1000) s
       cross join jsonb_array_elements(s.questions) with ordinality as d (drawn, n)
       join rewards.questions q on q.question_id = (d.drawn ->> 'question_id')::uuid and q.changed_at <= s.started_at
@@ -48,7 +48,7 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
 
 constexpr db::statement select_exam_totals{"rewards.exam_totals", R"(
     select count(distinct user_id) as takers, count(distinct user_id) filter (where is_passed) as passed
-    from rewards.sittings where exam_id = $1 and not is_trial)"};
+    from rewards.exam_attempts where exam_id = $1 and not is_trial)"};
 
 constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
     select page.*, rewards.attempts_left($1, user_id) as tries_left from (
@@ -56,7 +56,7 @@ constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
         select user_id, count(*) as sittings, max(100 * right_count / jsonb_array_length(questions)) as best_percent,
           bool_or(is_passed is true) as is_passed, bool_or(handed_in_at is null) as is_sitting,
           max(started_at) as last_started_at
-        from rewards.sittings where exam_id = $1 and not is_trial group by user_id) t
+        from rewards.exam_attempts where exam_id = $1 and not is_trial group by user_id) t
       join (select user_id, trim(n.first_name || ' ' || n.last_name) as name,
               case when e.email not like '%.invalid' then e.email end as email
             from accounts.v_names n join accounts.v_emails e using (user_id)) p using (user_id)
@@ -67,8 +67,8 @@ constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
     db::plan_each_call}; // for search_matches()
 
 constexpr db::statement upsert_granted_attempt{"rewards.upsert_granted_attempt", R"(
-    insert into rewards.given_tries as g (exam_id, user_id, tries)
-    select $1, $2, 1 where exists (select from rewards.sittings where exam_id = $1 and user_id = $2 and not is_trial)
+    insert into rewards.extra_attempts as g (exam_id, user_id, tries)
+    select $1, $2, 1 where exists (select from rewards.exam_attempts where exam_id = $1 and user_id = $2 and not is_trial)
     on conflict (exam_id, user_id) do update set tries = g.tries + 1, given_at = now()
     returning tries)"};
 
@@ -76,13 +76,13 @@ constexpr db::statement select_attempts_after_grant{
     "rewards.select_attempts_after_grant", "select rewards.attempts_left($1, $2) as tries"};
 
 constexpr db::statement move_granted_attempts{"rewards.move_granted_attempts", R"(
-    insert into rewards.given_tries as g (exam_id, user_id, tries, given_at)
-    select exam_id, $2, tries, given_at from rewards.given_tries where user_id = $1
+    insert into rewards.extra_attempts as g (exam_id, user_id, tries, given_at)
+    select exam_id, $2, tries, given_at from rewards.extra_attempts where user_id = $1
     on conflict (exam_id, user_id) do update
     set tries = g.tries + excluded.tries, given_at = greatest(g.given_at, excluded.given_at))"};
 
 constexpr db::statement delete_granted_attempt_rows{
-    "rewards.delete_granted_attempt_rows", "delete from rewards.given_tries where user_id = $1"};
+    "rewards.delete_granted_attempt_rows", "delete from rewards.extra_attempts where user_id = $1"};
 
 } // namespace
 

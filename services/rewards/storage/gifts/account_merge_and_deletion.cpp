@@ -15,8 +15,8 @@ constexpr db::statement move_gifts{"gifts.join_accounts", R"(
     watchers as (
         insert into rewards.gift_watchers (bot, user_id) select bot, $2 from rewards.gift_watchers where user_id = $1
         on conflict do nothing)
-    update rewards.purchases p set user_id = $2, holds_occasion = holds_occasion and not exists (
-        select from rewards.purchases o where o.user_id = $2 and o.holds_occasion and o.courses = p.courses
+    update rewards.gift_purchases p set user_id = $2, holds_occasion = holds_occasion and not exists (
+        select from rewards.gift_purchases o where o.user_id = $2 and o.holds_occasion and o.courses = p.courses
             and o.channel is not distinct from p.channel)
     where user_id = $1)"};
 
@@ -24,7 +24,7 @@ constexpr db::statement anonymize_gift_rows{"gifts.anonymize_gift_rows", R"(
     with rules as (update rewards.gift_rules set author_id = null, asks_first = true where author_id = $1),
     watchers as (delete from rewards.gift_watchers where user_id = $1),
     invitations as (delete from rewards.gift_invitations where user_id = $1)
-    update rewards.purchases set user_id = null, erased_user_id = $1 where user_id = $1)"};
+    update rewards.gift_purchases set user_id = null, erased_user_id = $1 where user_id = $1)"};
 
 } // namespace
 

@@ -15,7 +15,7 @@ namespace {
 
 constexpr db::statement select_bots{"gifts.bots", R"(
     select b.name, coalesce(nullif(b.username, ''), b.name) as username,
-        coalesce(nullif(b.courses, '{}'), array(select course_id from catalog.v_course_heads order by 1)) as courses
+        coalesce(nullif(b.courses, '{}'), array(select course_id from catalog.v_course_titles order by 1)) as courses
     from telegram.v_bots b
     order by b.named_at < now() - interval '25 minutes', b.courses = '{}', b.name)"};
 

@@ -19,9 +19,9 @@ constexpr db::statement insert_catalog_changes{"gifts.insert_catalog_changes", R
         select distinct on (g.gift_id) g.* from reading,
             jsonb_to_recordset(gifts) as g (gift_id text, emoji text, stars bigint, remaining bigint, total bigint)),
     known as (
-        select distinct on (gift_id) * from rewards.sightings where bot = $1 order by gift_id desc, sighting_id desc),
+        select distinct on (gift_id) * from rewards.gift_catalog_changes where bot = $1 order by gift_id desc, sighting_id desc),
     noted as (
-        insert into rewards.sightings (bot, gift_id, is_listed, is_new, emoji, stars, remaining, total)
+        insert into rewards.gift_catalog_changes (bot, gift_id, is_listed, is_new, emoji, stars, remaining, total)
         select $1, gift_id, l.gift_id is not null, k.gift_id is null and exists (select from known),
             coalesce(nullif(l.emoji, ''), k.emoji, '🎁'), coalesce(l.stars, k.stars), l.remaining, l.total
         from listed l full join known k using (gift_id)
@@ -31,12 +31,12 @@ constexpr db::statement insert_catalog_changes{"gifts.insert_catalog_changes", R
     select * from noted where is_new)"};
 
 constexpr db::statement select_catalog_changes{"gifts.select_catalog_changes", R"(
-    select * from rewards.sightings where bot = $1 and ($2::bigint is null or sighting_id < $2)
+    select * from rewards.gift_catalog_changes where bot = $1 and ($2::bigint is null or sighting_id < $2)
     order by sighting_id desc limit $3)"};
 
 constexpr db::statement delete_old_catalog_changes{"gifts.delete_old_catalog_changes", R"(
-    delete from rewards.sightings s where seen_at < now() - interval '90 days' and exists (
-        select from rewards.sightings n where n.bot = s.bot and n.gift_id = s.gift_id
+    delete from rewards.gift_catalog_changes s where seen_at < now() - interval '90 days' and exists (
+        select from rewards.gift_catalog_changes n where n.bot = s.bot and n.gift_id = s.gift_id
             and n.sighting_id > s.sighting_id and n.seen_at < now() - interval '90 days'))"};
 
 constexpr db::statement select_sticker_names{

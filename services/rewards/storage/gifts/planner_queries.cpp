@@ -18,7 +18,7 @@ namespace {
 // The reserve leaves out what the bot's own people have paid: that is how they put Stars into it.
 constexpr db::statement select_bot_snapshot{"gifts.select_bot_snapshot", R"(
     select clock_timestamp() as now, (select balance from telegram.v_gift_lists where bot = $1) as balance,
-        (select coalesce(sum(p.stars), 0)::bigint from telegram.v_kept_stars p
+        (select coalesce(sum(p.stars), 0)::bigint from telegram.v_reserved_stars p
          where p.bot = $1 and p.paid_at > now() - interval '30 days' and not exists (
             select from accounts.v_roles r join accounts.v_students s using (user_id)
             where s.telegram_id = p.telegram_id and (r.role = 'admin' or r.course_id = any ($2)))) as reserve)"};
@@ -36,7 +36,7 @@ constexpr db::statement select_expenses{"gifts.select_expenses", R"(
         coalesce(successor::text, user_id::text, '') as person,
         coalesce(channel, user_id::text, '') as receiver, gift_id, stars,
         case when state = 'done' then answered_at end as paid_at
-    from rewards.purchases left join successors on other_id = coalesce(user_id, erased_user_id)
+    from rewards.gift_purchases left join successors on other_id = coalesce(user_id, erased_user_id)
     where bot = $1 and (state in ('asked', 'unknown')
         or state = 'done' and (rule_id is not null or answered_at > now() - interval '25 hours'))
     order by paid_at)"};
@@ -55,23 +55,23 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
         order by c.user_id, k.courses, c.issued_at, c.certificate_id),
     occasions as (
         select f.id, f.at, f.user_id, coalesce(f.name, trim(concat_ws(' ', n.first_name, n.last_name))) as name, f.courses,
-            exists (select from telegram.v_met_people m where m.bot = $1 and m.telegram_id = s.telegram_id) as has_met,
+            exists (select from telegram.v_known_chats m where m.bot = $1 and m.telegram_id = s.telegram_id) as has_met,
             null as new_gift_id
         from finishers f join accounts.v_students s using (user_id) join accounts.v_names n using (user_id)
         where not f.is_earlier or exists (select from learning.v_lesson_state l
             where l.course_id = any (f.courses) and l.stepik_user_id = s.stepik_user_id and l.passed and not l.backfill)
         union all
-        select gift_id, seen_at, null, emoji, '{}', true, gift_id from rewards.sightings
+        select gift_id, seen_at, null, emoji, '{}', true, gift_id from rewards.gift_catalog_changes
         where bot = $1 and is_new and seen_at > now() - interval '30 days'),
     without_account as materialized (
-        select * from rewards.purchases p where p.occasion_at >= (select min(at) from occasions)
+        select * from rewards.gift_purchases p where p.occasion_at >= (select min(at) from occasions)
             and not exists (select from accounts.v_students s where s.user_id = p.user_id))
     select o.*, coalesce(p.closed_for, '{}') as closed_for, p.failed_at
     from occasions o, lateral (
         select array_agg(coalesce(p.channel, '')) filter (
                 where p.holds_occasion or p.state in ('asked', 'unknown', 'done')) as closed_for,
             max(p.answered_at) filter (where p.state in ('refused', 'not_done')) as failed_at
-        from (select * from rewards.purchases where coalesce(user_id, erased_user_id) = any (array(
+        from (select * from rewards.gift_purchases where coalesce(user_id, erased_user_id) = any (array(
                 select other_id from accounts.v_same_person where user_id = o.user_id))
             union all select * from without_account where occasion_at = o.at) p
         where p.courses = o.courses and p.new_gift_id is not distinct from o.new_gift_id) p)",

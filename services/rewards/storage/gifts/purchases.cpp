@@ -24,26 +24,26 @@ namespace {
 
 constexpr db::statement select_purchases{"gifts.purchases", R"(
     select p.*, coalesce(nullif(trim(concat_ws(' ', n.first_name, n.last_name)), ''),
-        (select max(c.name) from rewards.certificates c join rewards.designs d using (design_id)
+        (select max(c.name) from rewards.certificates c join rewards.certificate_templates d using (design_id)
          where c.user_id = p.user_id and d.courses <@ p.courses), '') as name
-    from rewards.purchases p left join accounts.v_names n using (user_id)
+    from rewards.gift_purchases p left join accounts.v_names n using (user_id)
     where p.bot = $1 and ($2 or p.courses <@ $3) and ($4::uuid is null or p.purchase_id < $4)
     order by p.purchase_id desc limit $5)"};
 
 constexpr db::statement insert_purchase{"gifts.add_purchase", R"(
-    insert into rewards.purchases (purchase_id, bot, rule_id, user_id, courses, new_gift_id, occasion_at, channel,
+    insert into rewards.gift_purchases (purchase_id, bot, rule_id, user_id, courses, new_gift_id, occasion_at, channel,
         gift_id, emoji, stars, state)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing returning purchase_id)"};
 
 // Telegram may still pay for a call that counted as not done. Another attempt can't help a recipient who takes no
 // gifts. The transaction of a call that is done may show another price than the list did.
 constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
-    update rewards.purchases p set state = c.state, stars = c.stars, detail = c.detail,
+    update rewards.gift_purchases p set state = c.state, stars = c.stars, detail = c.detail,
         reason = case when c.state <> 'done' then nullif(c.reason, '') end,
         answered_at = coalesce(c.settled_at, now()),
         holds_occasion = p.holds_occasion
             and (c.state in ('done', 'unknown') or c.reason in ('receiver_declines', 'not_in_their_country'))
-    from telegram.v_gift_calls c, rewards.purchases old
+    from telegram.v_gift_calls c, rewards.gift_purchases old
     where p.bot = $1 and c.purchase_id = p.purchase_id and old.purchase_id = p.purchase_id
         and (p.state in ('asked', 'unknown', 'not_done') or p.state = 'done' and p.answered_at > now() - interval '25 hours')
         and c.state not in ('waiting', 'asked') and (c.state, c.stars) <> (p.state, p.stars)
@@ -52,7 +52,7 @@ constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
 // The request has not reached telegram-bot: it is a dead letter, or a restored backup has lost it. It may still
 // arrive, so the purchase goes on holding its occasion, and the call's outcome then replaces this one.
 constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
-    update rewards.purchases p set state = 'not_done', reason = 'unknown', answered_at = now()
+    update rewards.gift_purchases p set state = 'not_done', reason = 'unknown', answered_at = now()
     where bot = $1 and state = 'asked' and asked_at < now() - interval '2 days'
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
     returning rule_id, state, reason, true as was_asked)"};

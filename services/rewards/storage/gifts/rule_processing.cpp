@@ -23,7 +23,7 @@ constexpr std::int64_t low_balance_gift_count = 3; // the Stars run out when a r
 // No row unless the last three responses since the rule was changed are failures.
 constexpr db::statement select_third_refusal{"gifts.third_refusal", R"(
     select (array_agg(coalesce(reason, 'refused_by_telegram') order by answered_at desc))[1] as reason from (
-        select p.state, p.reason, p.answered_at from rewards.purchases p join rewards.gift_rules r using (rule_id)
+        select p.state, p.reason, p.answered_at from rewards.gift_purchases p join rewards.gift_rules r using (rule_id)
         where rule_id = $1 and p.asked_at >= r.changed_at and p.answered_at is not null
         order by p.answered_at desc limit 3) last
     having count(*) filter (where state in ('refused', 'not_done')) = 3)"};
@@ -33,7 +33,7 @@ constexpr db::statement update_stopped{"gifts.stop_rule", R"(
     where rule_id = $1 and stopped_by is null returning author_id)"};
 
 constexpr db::statement select_busy_rules{"gifts.busy_rules", R"(
-    select distinct rule_id from rewards.purchases where bot = $1 and state = 'asked' and rule_id is not null)"};
+    select distinct rule_id from rewards.gift_purchases where bot = $1 and state = 'asked' and rule_id is not null)"};
 
 constexpr db::statement update_low_balance{"gifts.update_low_balance", R"(
     update rewards.gift_rules set low_since = case when $2 then now() end

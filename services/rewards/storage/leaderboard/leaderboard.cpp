@@ -26,12 +26,12 @@ constexpr db::statement delete_ranked_course{
 // The student's own points are counted now, so they are right also while the cache is empty.
 constexpr db::statement select_own_points{"places.own_points", R"(
     select r.course_id, coalesce(nullif(h.title, ''), r.course_id::text) as title, c.stepik_user_id, p.points, p.month_points,
-      exists (select from rewards.hidden x where x.user_id = $1 and x.course_id = r.course_id) as is_hidden,
+      exists (select from rewards.leaderboard_opt_outs x where x.user_id = $1 and x.course_id = r.course_id) as is_hidden,
       array(select min(s.module_title) from learning.v_structure s left join learning.v_lesson_state l
           on l.course_id = s.course_id and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id and l.passed
         where s.course_id = r.course_id and s.gradable_steps > 0 and not s.vanished
         group by s.module_id having count(l.lesson_id) = count(*) order by min(s.module_position)) as medals
-    from rewards.ranked_courses r join catalog.v_course_heads h using (course_id),
+    from rewards.ranked_courses r join catalog.v_course_titles h using (course_id),
       rewards.leaderboard_participants(r.course_id) c, rewards.count_points(r.course_id, array[c.stepik_user_id]) p
     where c.user_id = $1 order by 2, 1)"};
 
@@ -41,18 +41,18 @@ constexpr db::statement select_nearby_ranks{"places.lines_around", R"(
     where abs(place - (select place from ranking where stepik_user_id = $2)) <= 5 order by place)"};
 
 constexpr db::statement insert_hidden{
-    "places.hide", "insert into rewards.hidden (user_id, course_id) values ($1, $2) on conflict do nothing"};
+    "places.hide", "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
 
 constexpr db::statement delete_hidden{
-    "places.unhide", "delete from rewards.hidden where user_id = $1 and course_id = $2"};
+    "places.unhide", "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};
 
 constexpr db::statement copy_hidden{"places.join_hidden", R"(
-    insert into rewards.hidden (user_id, course_id) select $2, course_id from rewards.hidden where user_id = $1
+    insert into rewards.leaderboard_opt_outs (user_id, course_id) select $2, course_id from rewards.leaderboard_opt_outs where user_id = $1
     on conflict do nothing)"};
 
 constexpr db::statement delete_leaderboard_rows{"places.delete_leaderboard_rows", R"(
-    with uncounted as (delete from rewards.standings where user_id = $1)
-    delete from rewards.hidden where user_id = $1)"};
+    with uncounted as (delete from rewards.leaderboard_entries where user_id = $1)
+    delete from rewards.leaderboard_opt_outs where user_id = $1)"};
 
 } // namespace
 

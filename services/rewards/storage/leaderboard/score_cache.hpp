@@ -1,4 +1,4 @@
-// rewards.standings: the cache of every student's points, in the courses whose leaderboard is enabled.
+// rewards.leaderboard_entries: the cache of every student's points, in the courses whose leaderboard is enabled.
 //
 // A row is always recalculated from scratch, so an event that comes twice, late or out of order changes nothing. A
 // crash before COMMIT leaves the old row, and the event comes again. refresh_stale_scores() finds what no event

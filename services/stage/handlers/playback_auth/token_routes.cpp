@@ -132,7 +132,7 @@ async::task<http::response> handle_device_takeover(
 } // namespace
 
 // 128 random bits, and a checksum with which an edge drops forged tokens without calling stage. nginx's secure_link
-// knows only MD5. The checksum grants no access: the row in `viewings` does.
+// knows only MD5. The checksum grants no access: the row in `viewing_sessions` does.
 std::string new_viewer_token(const context& ctx, const base::uuid& show_id)
 {
     const auto random = base::to_base64url(base::random_bytes(16));

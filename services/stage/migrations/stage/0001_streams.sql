@@ -33,7 +33,7 @@ create table origin_health (
 insert into origin_health default values;
 
 -- The latest statistics of the current encoder, from the origin.
-create table arrivals (
+create table encoder_statistics (
     show_id uuid primary key references streams on delete cascade,
     width integer not null,
     height integer not null,
@@ -54,10 +54,10 @@ create table arrivals (
     heard_at timestamptz -- when the sound was last more than silence
 );
 
--- An ingest session (`takes`) is one run of the browser's recorder, which one ffmpeg reads from its first byte. A show
+-- An ingest session (`ingest_sessions`) is one run of the browser's recorder, which one ffmpeg reads from its first byte. A show
 -- keeps its last session. A browser sends video to any instance, but only the one beside the origin runs ffmpeg.
 -- Sessions and chunks are unlogged: chunks are short-lived, and a page whose session is gone starts a new one.
-create unlogged table takes (
+create unlogged table ingest_sessions (
     show_id uuid primary key references streams on delete cascade,
     take_id uuid not null unique default gen_random_uuid(),
     filming_id uuid not null, -- chosen by the page when the author presses the button
@@ -72,17 +72,17 @@ create unlogged table takes (
 );
 
 -- Chunks that wait for ffmpeg. An empty chunk ends the session.
-create unlogged table take_pieces (
-    take_id uuid not null references takes (take_id) on delete cascade,
+create unlogged table ingest_chunks (
+    take_id uuid not null references ingest_sessions (take_id) on delete cascade,
     piece bigint not null,
     bytes bytea not null,
     received_at timestamptz not null default now(),
     primary key (take_id, piece)
 );
-alter table take_pieces alter bytes set storage external; -- video does not compress
+alter table ingest_chunks alter bytes set storage external; -- video does not compress
 
 -- Who has seen a stream key. A user who leaves the team must not be able to stream with a copy.
-create table key_readers (
+create table stream_key_viewers (
     show_id uuid not null references streams on delete cascade,
     user_id uuid not null,
     key_salt uuid not null, -- of the key that was shown last

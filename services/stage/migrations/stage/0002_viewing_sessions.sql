@@ -2,7 +2,7 @@
 
 -- One page on one device. A viewing session outlives its tokens: the page gets a new token after a change of network.
 -- Each request from an edge updates the row, so no index names a column that a request changes.
-create table viewings (
+create table viewing_sessions (
     viewing_id uuid primary key default gen_random_uuid(),
     token_hash bytea not null unique, -- SHA-256
     show_id uuid not null references streams,
@@ -21,8 +21,8 @@ create table viewings (
     device text check (device in ('phone', 'tablet', 'computer')), -- null: no edge has seen the viewing
     ended text check (ended in ('moved', 'returned', 'signed_out'))
 ) with (fillfactor = 50);
-create index viewings_by_show on viewings (show_id);
-create index viewings_by_user on viewings (user_id, show_id);
+create index viewing_sessions_by_show on viewing_sessions (show_id);
+create index viewing_sessions_by_user on viewing_sessions (user_id, show_id);
 
 -- How long a user saw the live video within a wall-clock minute. Staff have no rows. The rows of an erased account
 -- stay under a random `user_id`, so that the totals stay.

@@ -40,7 +40,7 @@ create index messages_by_hiding on messages (show_id, hidden_in) where hidden_in
 create index messages_by_writer on messages (user_id, show_id);
 
 -- A row for each user, so that reactions wait for no common lock.
-create table taps (
+create table reaction_counts (
     show_id uuid not null references chats on delete cascade,
     user_id uuid, -- null: the account was deleted, and the totals stay
     heart integer not null,
@@ -51,7 +51,7 @@ create table taps (
     tapped_at timestamptz not null default now(),
     unique (show_id, user_id)
 );
-create index taps_by_person on taps (user_id);
+create index reaction_counts_by_person on reaction_counts (user_id);
 
 -- A ban applies to all accounts of the person. It outlives an erased account by a year, without the name.
 create table bans (

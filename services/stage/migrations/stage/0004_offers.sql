@@ -23,7 +23,7 @@ create unique index one_offer_at_a_time on offers (show_id) where hidden_at is n
 
 -- The item that billing sells as tips for a show. The row copies what billing's views need of the show: they are read
 -- with every order of a ticket, and billing may not read box-office's views.
-create table thanks_items (
+create table tip_items (
     show_id uuid primary key,
     item_id uuid not null unique default gen_random_uuid(), -- not the show's id, which a caller chooses
     is_on boolean not null default true, -- the author's switch
@@ -33,20 +33,20 @@ create table thanks_items (
     is_cancelled boolean not null,
     sells_until timestamptz not null
 );
-create index thanks_items_by_end on thanks_items (sells_until);
+create index tip_items_by_end on tip_items (sells_until);
 
 -- Tip messages, saved before checkout. An order uses the buyer's latest message before it.
-create table thanks_words (
-    show_id uuid not null references thanks_items on delete cascade,
+create table tip_messages (
+    show_id uuid not null references tip_items on delete cascade,
     user_id uuid not null,
     written_at timestamptz not null default now(),
     words text not null,
     is_anonymous boolean not null
 );
-create index thanks_words_by_user on thanks_words (user_id, show_id, written_at);
+create index tip_messages_by_user on tip_messages (user_id, show_id, written_at);
 
 -- Paid tips that have been posted to the chat.
-create table told_thanks (
+create table announced_tips (
     order_id uuid primary key,
-    show_id uuid not null references thanks_items on delete cascade
+    show_id uuid not null references tip_items on delete cascade
 );

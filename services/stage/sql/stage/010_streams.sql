@@ -67,7 +67,7 @@ create or replace function record_origin_outage() returns void language sql as $
 $$;
 
 -- Reconciles the streams with the origin's response, which was requested at `asked_at`. `seen` has an object for each
--- connection that sends: `name`, `client_id` and the first columns of `arrivals`. Returns the connections to drop.
+-- connection that sends: `name`, `client_id` and the first columns of `encoder_statistics`. Returns the connections to drop.
 create or replace function reconcile_with_origin(seen jsonb, asked_at timestamptz) returns table (name text, client_id bigint)
 language plpgsql as $$
 declare
@@ -79,12 +79,12 @@ begin
     for t in select * from stage.streams where encoder_since is not null order by show_id for no key update loop
         select e into found_one from jsonb_array_elements(seen) e where e->>'name' = t.show_id::text;
         if (found_one->>'client_id')::bigint = t.encoder_id then
-            insert into stage.arrivals as a (show_id, width, height, frame_rate, video_codec, audio_codec,
+            insert into stage.encoder_statistics as a (show_id, width, height, frame_rate, video_codec, audio_codec,
                 kbit_per_second, keyframe_seconds, bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds,
                 is_slow, last_segment_ms)
             select t.show_id, width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds,
                 bytes, has_rare_video_profile, has_rare_audio_format, lag_seconds, is_slow, last_segment_ms
-            from jsonb_populate_record(null::stage.arrivals, found_one)
+            from jsonb_populate_record(null::stage.encoder_statistics, found_one)
             on conflict (show_id) do update set (width, height, frame_rate, video_codec, audio_codec, kbit_per_second,
                 keyframe_seconds, bytes, grown_at) = (excluded.width, excluded.height, excluded.frame_rate,
                 excluded.video_codec, excluded.audio_codec, excluded.kbit_per_second, excluded.keyframe_seconds,
@@ -126,7 +126,7 @@ create or replace view judged_arrivals as
                 when has_rare_audio_format then 'audio_format'
                 when peak_db is not null and coalesce(heard_at < now() - interval '30 seconds', true) then 'silence'
                 when peak_db >= -0.1 then 'too_loud' end], null) as findings
-    from arrivals a join streams t using (show_id)
+    from encoder_statistics a join streams t using (show_id)
     where t.encoder_id is not null and t.state in ('rehearsal', 'live') and a.bytes > 0;
 
 -- Streams that run, or whose show begins within three hours.
@@ -142,7 +142,7 @@ begin
 end $$;
 
 -- The origin's last response also grows old while no stage runs, and then no encoder is let in either.
-create or replace view studio_faults as
+create or replace view studio_problems as
     select 'origin_away' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
         null::bigint as people, null::text as detail, null::jsonb as reasons
     from current_streams(), origin_health
@@ -155,8 +155,8 @@ create or replace view studio_today as
     from current_streams() c join tickets.v_shows s using (show_id);
 
 create or replace function end_ingest_session(the_take uuid, why text) returns text language sql as $$
-    update stage.takes set outcome = coalesce(outcome, why) where take_id = the_take;
-    delete from stage.take_pieces where take_id = the_take;
+    update stage.ingest_sessions set outcome = coalesce(outcome, why) where take_id = the_take;
+    delete from stage.ingest_chunks where take_id = the_take;
     select why
 $$;
 
@@ -167,11 +167,11 @@ $$;
 create or replace function accept_chunk(the_show uuid, the_filming uuid, the_take bigint, the_piece bigint, the_container text,
     has_h264 boolean, the_bytes bytea) returns text language plpgsql as $$
 declare
-    t stage.takes;
+    t stage.ingest_sessions;
     is_pressed boolean := false;
 begin
-    perform pg_advisory_xact_lock(hashtextextended('stage.takes/' || the_show, 0));
-    select * into t from stage.takes where show_id = the_show for no key update;
+    perform pg_advisory_xact_lock(hashtextextended('stage.ingest_sessions/' || the_show, 0));
+    select * into t from stage.ingest_sessions where show_id = the_show for no key update;
     if (t.filming_id, t.take) is distinct from (the_filming, the_take) then
         if t.filming_id = the_filming and the_take < t.take then
             return 'lost';
@@ -183,11 +183,11 @@ begin
         elsif the_piece > 0 then
             return 'lost';
         end if;
-        delete from stage.takes where show_id = the_show;
+        delete from stage.ingest_sessions where show_id = the_show;
         -- Chunks of pages that went away before an instance took them.
-        delete from stage.take_pieces where (take_id, piece) in (select take_id, piece from stage.take_pieces
+        delete from stage.ingest_chunks where (take_id, piece) in (select take_id, piece from stage.ingest_chunks
             where received_at < now() - interval '1 minute' for update skip locked);
-        insert into stage.takes (show_id, filming_id, take, container, is_h264)
+        insert into stage.ingest_sessions (show_id, filming_id, take, container, is_h264)
         values (the_show, the_filming, the_take, the_container, has_h264) returning * into t;
     end if;
 
@@ -200,13 +200,13 @@ begin
     end if;
     -- Chunks that nobody fetches: the session's instance has died or is too slow, or no instance has capacity for the
     -- session. No camera makes 32 MB in that time.
-    if exists (select from stage.take_pieces p where p.take_id = t.take_id and case when t.fed_since is null
+    if exists (select from stage.ingest_chunks p where p.take_id = t.take_id and case when t.fed_since is null
         then p.received_at < now() - interval '10 s' else greatest(p.received_at, t.fed_since) < now() - interval '4 s' end)
-        or (select sum(length(p.bytes)) from stage.take_pieces p where p.take_id = t.take_id) > 32e6 then
+        or (select sum(length(p.bytes)) from stage.ingest_chunks p where p.take_id = t.take_id) > 32e6 then
         return stage.end_ingest_session(t.take_id, case when t.fed_since is null then 'busy' else 'lost' end);
     end if;
-    insert into stage.take_pieces (take_id, piece, bytes) values (t.take_id, the_piece, the_bytes);
-    update stage.takes set next_piece = the_piece + 1, piece_at = now(), encoder_id = coalesce(encoder_id,
+    insert into stage.ingest_chunks (take_id, piece, bytes) values (t.take_id, the_piece, the_bytes);
+    update stage.ingest_sessions set next_piece = the_piece + 1, piece_at = now(), encoder_id = coalesce(encoder_id,
         (select s.encoder_id from stage.streams s where s.show_id = the_show and s.encoder_since >= t.fed_since))
     where take_id = t.take_id returning * into t;
     return case when is_pressed then 'begun'

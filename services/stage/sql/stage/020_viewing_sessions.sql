@@ -30,7 +30,7 @@ $$;
 
 -- The people who see the video now, or who wait for it on the page. Staff are not counted.
 create or replace function viewer_count(show uuid) returns integer language sql stable as $$
-    select count(distinct v.user_id)::integer from stage.viewings v join stage.streams s using (show_id)
+    select count(distinct v.user_id)::integer from stage.viewing_sessions v join stage.streams s using (show_id)
     where show_id = show and v.ended is null and not v.is_staff and s.state <> 'over'
         and case when s.state = 'live' then v.counted_at > now() - interval '10 seconds'
             else v.seen_at > now() - interval '40 seconds' end
@@ -41,7 +41,7 @@ $$;
 create or replace function viewings_to_evict(show uuid, person uuid, session uuid, devices integer)
 returns table (viewing_id uuid, device text, is_elsewhere boolean) language sql stable as $$
     select viewing_id, device, (session_id = session) is not true and seen_at > now() - interval '15 seconds'
-    from stage.viewings where show_id = show and user_id = person and ended is null
+    from stage.viewing_sessions where show_id = show and user_id = person and ended is null
     order by (session_id = session) is true, seen_at desc offset devices - 1
 $$;
 
@@ -51,13 +51,13 @@ create or replace function issue_playback_token(show uuid, person uuid, session 
     per_ticket integer, out verdict text, out other_device text) language plpgsql as $$
 declare
     a record;
-    mine stage.viewings;
+    mine stage.viewing_sessions;
     devices integer;
     given integer;
 begin
     select * into a from stage.viewer_access(show, person);
     if not found then
-        verdict := case when exists (select from stage.viewings where user_id = person and show_id = show)
+        verdict := case when exists (select from stage.viewing_sessions where user_id = person and show_id = show)
             then 'returned' else 'no_ticket' end;
         return;
     end if;
@@ -76,16 +76,16 @@ begin
         verdict := 'too_often';
         return;
     end if;
-    perform from stage.viewings where user_id = person and show_id = show order by viewing_id for no key update;
-    select * into mine from stage.viewings where token_hash = old_hash and user_id = person and show_id = show;
+    perform from stage.viewing_sessions where user_id = person and show_id = show order by viewing_id for no key update;
+    select * into mine from stage.viewing_sessions where token_hash = old_hash and user_id = person and show_id = show;
 
     if mine.viewing_id is not null and mine.ended is null and mine.session_id is not distinct from session then
-        update stage.viewings set token_hash = new_hash, seen_at = now(), clients = '{}', refused_at = null,
+        update stage.viewing_sessions set token_hash = new_hash, seen_at = now(), clients = '{}', refused_at = null,
             is_loose = (refused_at > now() - interval '15 seconds') is true
         where viewing_id = mine.viewing_id;
     elsif mine.ended = 'moved' and not takes_over then -- else two pages would take the video from each other forever
         verdict := 'moved';
-        select device into other_device from stage.viewings
+        select device into other_device from stage.viewing_sessions
         where user_id = person and show_id = show and ended is null order by since desc limit 1;
         return;
     else
@@ -95,9 +95,9 @@ begin
             verdict := 'elsewhere';
             return;
         end if;
-        update stage.viewings set ended = 'moved'
+        update stage.viewing_sessions set ended = 'moved'
         where viewing_id in (select viewing_id from stage.viewings_to_evict(show, person, session, devices));
-        insert into stage.viewings (token_hash, show_id, user_id, session_id, is_staff, recording_days, devices_per_ticket)
+        insert into stage.viewing_sessions (token_hash, show_id, user_id, session_id, is_staff, recording_days, devices_per_ticket)
         values (new_hash, show, person, session, a.is_staff, a.recording_days, per_ticket);
     end if;
     update stage.token_counts set tokens = tokens + 1 where user_id = person and show_id = show;
@@ -113,7 +113,7 @@ create or replace function end_invalid_viewings(show uuid, per_ticket integer) r
         select viewing_id, user_id, is_staff, recording_days, since, seen_at < now() - interval '15 seconds' as is_asleep,
             session_id is not null and not exists (select from accounts.v_sessions s where s.session_id = v.session_id) as is_signed_out,
             (select by_user from rights) -> user_id::text as own
-        from stage.viewings v where show_id = show and ended is null),
+        from stage.viewing_sessions v where show_id = show and ended is null),
     judged as materialized (
         select viewing_id, (is_staff, recording_days) <> (staff, days) as differs, staff, days,
             case when is_signed_out then 'signed_out'
@@ -122,12 +122,12 @@ create or replace function end_invalid_viewings(show uuid, per_ticket integer) r
         from open, lateral (select (own ->> 'is_staff')::boolean is true as staff,
             coalesce((own ->> 'recording_days')::integer, 0) as days) r),
     locked as materialized (
-        select viewing_id from stage.viewings
+        select viewing_id from stage.viewing_sessions
         where viewing_id = any(array(select viewing_id from judged where differs or ended is not null)) and ended is null
         order by viewing_id for no key update),
     changes as materialized (
         select jsonb_object_agg(viewing_id, j) as by_viewing from judged j where differs or ended is not null)
-    update stage.viewings v set (ended, is_staff, recording_days) = (select c.*
+    update stage.viewing_sessions v set (ended, is_staff, recording_days) = (select c.*
         from jsonb_to_record((select by_viewing from changes) -> v.viewing_id::text) c (ended text, staff boolean, days integer))
     where v.viewing_id = any(array(select viewing_id from locked))
 $$;
@@ -151,22 +151,22 @@ $$;
 
 -- How many tickets a person needs for the devices that play now, `v` among them. A reloaded page leaves its viewing
 -- behind, so another viewing of the same session counts only if it has played since the previous request of `v`.
-create or replace function tickets_in_use(v viewings) returns integer language plpgsql stable as $$
+create or replace function tickets_in_use(v viewing_sessions) returns integer language plpgsql stable as $$
 begin
-    if not exists (select from stage.viewings where user_id = v.user_id and viewing_id <> v.viewing_id) then
+    if not exists (select from stage.viewing_sessions where user_id = v.user_id and viewing_id <> v.viewing_id) then
         return 1;
     end if;
     -- IS TRUE hides the show from the planner. With old statistics it might read all viewers of the show for each one.
     return 1 + (select greatest(count(distinct coalesce(session_id, viewing_id)) filter (where (session_id = v.session_id) is not true),
             count(*) filter (where played_at >= v.played_at))
-        from stage.viewings where user_id = v.user_id and (show_id = v.show_id) is true and viewing_id <> v.viewing_id
+        from stage.viewing_sessions where user_id = v.user_id and (show_id = v.show_id) is true and viewing_id <> v.viewing_id
             and ended is null and played_at > now() - interval '15 seconds') / v.devices_per_ticket;
 end $$;
 
 -- Adds the time since the last request, split at the minute boundary. So a duplicate request adds nothing, and the
 -- next request makes up for a lost one. A gap counts 10 seconds at most, because the viewer may have paused. The first
 -- request counts half an interval, which is what a viewer watches after the last request on average.
-create or replace function record_live_watch_time(v viewings) returns void language plpgsql as $$
+create or replace function record_live_watch_time(v viewing_sessions) returns void language plpgsql as $$
 declare
     begun timestamptz := greatest(coalesce(v.counted_at, now() - interval '2 seconds'), now() - interval '10 seconds');
 begin
@@ -188,19 +188,19 @@ returns table (nth bigint, is_open boolean, device_slot text, first_segment bigi
 set enable_seqscan = off as $$ -- the cached plans may date from the minute before a show, when the tables were empty
 declare
     q record;
-    v stage.viewings;
+    v stage.viewing_sessions;
     bound jsonb;
 begin
     perform set_config('synchronous_commit', 'off', true); -- the next request makes up for a lost one
     -- All viewing sessions first and the minutes after them, each in one order: instances can't deadlock.
-    perform from stage.viewings where token_hash = any(hashes) order by viewing_id for no key update;
+    perform from stage.viewing_sessions where token_hash = any(hashes) order by viewing_id for no key update;
     for q in
         select a.*, w.viewing_id, s.state, s.began_at, s.ended_at
         from unnest(hashes, shows, purposes, networks, programs) with ordinality a (token_hash, show_id, purpose, network, program, nth)
-            join stage.viewings w using (token_hash, show_id) join stage.streams s using (show_id)
+            join stage.viewing_sessions w using (token_hash, show_id) join stage.streams s using (show_id)
         where w.token_hash = any(hashes) and w.ended is null order by show_id, w.user_id, a.nth
     loop
-        select * into v from stage.viewings where viewing_id = q.viewing_id;
+        select * into v from stage.viewing_sessions where viewing_id = q.viewing_id;
         -- An unused token expires. The player of a recording loads far ahead and may be paused, so its token lasts
         -- longer.
         continue when v.seen_at < now() - case when v.clients ? 'recording program' then interval '1 hour' else interval '1 minute' end;
@@ -208,7 +208,7 @@ begin
         bound := stage.bound_clients(v.clients, v.is_loose, q.purpose, q.network, q.program);
         if bound is null then
             -- Recorded only where a loose token would help. A plain change of network keeps the next token strict.
-            update stage.viewings set refused_at = now() where viewing_id = v.viewing_id
+            update stage.viewing_sessions set refused_at = now() where viewing_id = v.viewing_id
                 and ((q.network like '%/64') <> (clients ->> 'address' like '%/64') or not clients ? (q.purpose || ' program'));
             continue;
         end if;
@@ -217,13 +217,13 @@ begin
         elsif q.purpose = 'recording' and not v.is_staff then
             perform stage.record_replay_watch_time(v);
         end if;
-        update stage.viewings set seen_at = now(), clients = bound, device = coalesce(device, stage.device_type(q.program)),
+        update stage.viewing_sessions set seen_at = now(), clients = bound, device = coalesce(device, stage.device_type(q.program)),
             played_at = case when q.purpose = 'recording' or q.purpose = 'picture' and q.state = 'live' then now() else played_at end,
             counted_at = case when q.purpose = 'picture' and q.state in ('live', 'away') then greatest(counted_at, now()) else counted_at end
         where viewing_id = v.viewing_id;
         nth := q.nth;
         select md5(v.user_id || '/' || count(*) filter (where o.show_id = v.show_id and o.viewing_id < v.viewing_id))
-        into device_slot from stage.viewings o where o.user_id = v.user_id and o.ended is null;
+        into device_slot from stage.viewing_sessions o where o.user_id = v.user_id and o.ended is null;
         -- The video is some seconds behind, so the last seconds arrive after the end.
         is_open := q.purpose in ('chat', 'recording') or v.is_staff or q.state in ('live', 'away')
             or (q.ended_at > now() - interval '5 seconds') is true;
@@ -238,7 +238,7 @@ create or replace view gate_personal_data as
     from viewed_minutes group by user_id, show_id
     union all select user_id, jsonb_build_object('kind', 'viewing', 'show_id', show_id, 'since', since, 'device', device,
         'clients', clients), null
-    from viewings;
+    from viewing_sessions;
 
 create or replace view player_personal_data as
     select user_id, jsonb_build_object('kind', 'admitted_to_stream', 'show_id', show_id) as data, null::bigint[] as courses

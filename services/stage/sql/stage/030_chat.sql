@@ -6,7 +6,7 @@ create or replace view chat_personal_data as
     from messages where user_id is not null
     union all select user_id, jsonb_build_object('kind', 'reactions', 'show_id', show_id,
         'heart', heart, 'clap', clap, 'fire', fire, 'laugh', laugh), null
-    from taps where user_id is not null
+    from reaction_counts where user_id is not null
     union all select user_id, jsonb_build_object('kind', 'chat_ban', 'course_id', course_id, 'at', banned_at), null from bans;
 
 -- A message as every viewer may read it.
@@ -130,12 +130,12 @@ begin
     if stage.is_banned(show, person) then return 'banned'; end if;
     if not (stage.chat_rules(show) -> 'is_open')::boolean then return 'closed'; end if;
     perform stage.ensure_chat(show);
-    insert into stage.taps as t (show_id, user_id, heart, clap, fire, laugh, onces)
+    insert into stage.reaction_counts as t (show_id, user_id, heart, clap, fire, laugh, onces)
     values (show, person, counts[1], counts[2], counts[3], counts[4], array[form_key])
     on conflict (show_id, user_id) do update set heart = t.heart + counts[1], clap = t.clap + counts[2],
         fire = t.fire + counts[3], laugh = t.laugh + counts[4], onces = form_key || t.onces[1:7], tapped_at = now()
     where form_key <> all (t.onces) and t.tapped_at <= now() - interval '1 second';
-    if found or exists (select from stage.taps where show_id = show and user_id = person and form_key = any (onces)) then
+    if found or exists (select from stage.reaction_counts where show_id = show and user_id = person and form_key = any (onces)) then
         return null;
     end if;
     return 'fast';
@@ -144,7 +144,7 @@ end $$;
 create or replace function reaction_totals(show uuid) returns jsonb language sql stable as $$
     select jsonb_build_object('heart', coalesce(sum(heart), 0), 'clap', coalesce(sum(clap), 0),
         'fire', coalesce(sum(fire), 0), 'laugh', coalesce(sum(laugh), 0))
-    from stage.taps where show_id = show
+    from stage.reaction_counts where show_id = show
 $$;
 
 -- All viewers read the same numbered batches, so that an edge asks once for all of them. Closes the next batch if

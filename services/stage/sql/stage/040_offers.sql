@@ -8,7 +8,7 @@ create or replace function is_code_pending(o offers) returns boolean language sq
     select (o.until > now()) is true and not exists (select from billing.v_promo_codes where code_id = o.code_id)
 $$;
 
--- The card below the video, or null: {title, path, prices, places_left}, as billing.v_shop_window has them. The path
+-- The card below the video, or null: {title, path, prices, places_left}, as billing.v_storefront has them. The path
 -- ends in ?from=live-<number>. `discount` is {code, prices, until} while billing accepts the offer's promo code, else
 -- null. In plpgsql, so that a batch without an offer plans nothing of billing's.
 create or replace function current_offer(of_show uuid) returns jsonb language plpgsql stable as $$
@@ -28,7 +28,7 @@ begin
                 where k.code_id = shown.code_id and d.product_id = w.product_id and w.prices ? d.currency
                 group by k.code, k.until))
         from tickets.v_shows s join billing.v_seller_courses c using (course_id)
-        join billing.v_shop_window w on w.seller_id = c.seller_id and w.product_id = shown.product_id where s.show_id = of_show);
+        join billing.v_storefront w on w.seller_id = c.seller_id and w.product_id = shown.product_id where s.show_id = of_show);
 end $$;
 
 -- The paid orders that a stream generated for its seller, including refunded ones: purchases with from=live-<number>,
@@ -40,32 +40,32 @@ language sql stable as $$
     select o.order_id, o.title, o.paid_at, o.currency, o.total, o.refunded, false, o.user_id, o.product_id
     from tickets.v_shows s join billing.v_seller_courses c using (course_id)
     join billing.v_sales_by_source o on o.seller_id = c.seller_id and o.came_by = 'live-' || s.number
-    where s.show_id = of_show and not exists (select from stage.thanks_items i where i.item_id = o.product_id)
+    where s.show_id = of_show and not exists (select from stage.tip_items i where i.item_id = o.product_id)
     union all
     select o.order_id, i.title, o.paid_at, o.currency, o.total, o.refunded, true, o.user_id, i.item_id
-    from stage.thanks_items i join billing.v_goods_sales o using (item_id)
+    from stage.tip_items i join billing.v_goods_sales o using (item_id)
     where i.show_id = of_show and o.paid_at is not null
 $$;
 
 -- libs/slices/README.md has the columns of these four views.
-create or replace view v_goods as select item_id, course_id, title, '/live/' || show_id as path from thanks_items;
+create or replace view v_goods as select item_id, course_id, title, '/live/' || show_id as path from tip_items;
 
 create or replace view v_goods_terms as
     select item_id, false as is_once, not is_on or is_cancelled as is_paused,
         'Your tip goes to the author and appears in the live chat.' as about,
         'The message stays in the chat until a moderator hides it.' as on_refund
-    from thanks_items;
+    from tip_items;
 
 create or replace view v_listings as
     select item_id, course_id, title, '' as about, null::text as currency, null::bigint as amount, 'forever' as term,
         is_on and not is_cancelled as is_on_sale, sells_until, null::timestamptz as happens_at, false as is_in_person,
         1 as most_per_order, null::integer as most_per_person, '/live/' || show_id as path, show_title as page_title,
         false as is_restricted, '/admin/events/' || show_id || '/live' as staff_path, null::text as time_zone
-    from thanks_items;
+    from tip_items;
 
-create or replace view v_used_goods as select order_id, item_id from told_thanks join thanks_items using (show_id);
+create or replace view v_used_goods as select order_id, item_id from announced_tips join tip_items using (show_id);
 
 create or replace view money_personal_data as
-    select user_id, jsonb_build_object('kind', 'thanks_words', 'show_id', show_id, 'at', written_at, 'words', words,
+    select user_id, jsonb_build_object('kind', 'tip_messages', 'show_id', show_id, 'at', written_at, 'words', words,
         'is_anonymous', is_anonymous) as data, null::bigint[] as courses
-    from thanks_words;
+    from tip_messages;

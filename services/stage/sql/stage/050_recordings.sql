@@ -90,7 +90,7 @@ begin
         and (p.is_paused or make_interval(hours => p.hours_left - 2) < s.ends_at - greatest(s.starts_at, now()));
 end $$;
 
-create or replace view recording_faults as
+create or replace view recording_problems as
     select case when is_stopped then 'recording_stopped' else 'recording_disk' end as kind, course_id,
         null::uuid as user_id, null::timestamptz as since, count(*) as n, null::bigint as people, null::text as detail,
         null::jsonb as reasons

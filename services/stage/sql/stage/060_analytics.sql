@@ -2,7 +2,7 @@
 
 -- For each request from an edge about the recording. A player loads a segment for each one that it has played, so the
 -- time between its requests is the time played. A longer gap was a pause, and counts as one segment.
-create or replace function record_replay_watch_time(v viewings) returns void language sql as $$
+create or replace function record_replay_watch_time(v viewing_sessions) returns void language sql as $$
     insert into stage.replays as r (show_id, user_id, tickets) values (v.show_id, v.user_id, stage.tickets_in_use(v))
     on conflict (show_id, user_id) do update
     set seconds = r.seconds + least(greatest(extract(epoch from now() - r.counted_at), 0), 12),
@@ -77,9 +77,9 @@ create or replace view v_sources as
 
 -- Extends the view of box-office with the same name.
 create or replace view v_tips as
-    select i.show_id, o.order_id from thanks_items i join billing.v_goods_sales o using (item_id);
+    select i.show_id, o.order_id from tip_items i join billing.v_goods_sales o using (item_id);
 
-create or replace view numbers_personal_data as
+create or replace view analytics_personal_data as
     select user_id, jsonb_build_object('kind', 'watched_recording', 'show_id', show_id, 'from', since,
         'until', counted_at, 'seconds', round(seconds)) as data, null::bigint[] as courses
     from replays

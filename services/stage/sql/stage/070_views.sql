@@ -5,12 +5,12 @@ create or replace view v_personal_data as
     union all select * from chat_personal_data
     union all select * from player_personal_data
     union all select * from money_personal_data
-    union all select * from numbers_personal_data
-    union all select user_id, jsonb_build_object('kind', 'saw_stream_key', 'show_id', show_id), null from key_readers;
+    union all select * from analytics_personal_data
+    union all select user_id, jsonb_build_object('kind', 'saw_stream_key', 'show_id', show_id), null from stream_key_viewers;
 
-create or replace view v_faults as
-    select * from recording_faults
-    union all select * from studio_faults;
+create or replace view v_problems as
+    select * from recording_problems
+    union all select * from studio_problems;
 
 create or replace view v_today as
     select * from studio_today;

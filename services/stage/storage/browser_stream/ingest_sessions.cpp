@@ -13,27 +13,27 @@ namespace {
 constexpr db::statement call_accept_chunk{
     "stage.call_accept_chunk", "select stage.accept_chunk($1, $2, $3, $4, $5, $6, $7) as answer"};
 constexpr db::statement claim_waiting_session{"stage.claim_waiting_session", R"(
-    update stage.takes set fed_since = now()
-    where take_id = (select take_id from stage.takes
+    update stage.ingest_sessions set fed_since = now()
+    where take_id = (select take_id from stage.ingest_sessions
         where fed_since is null and outcome is null and piece_at > now() - interval '10 s'
             and show_id <> all ($1::uuid[])
         order by piece_at limit 1 for no key update skip locked)
     returning take_id, show_id, container, is_h264)"};
 constexpr db::statement delete_session_chunks{"stage.delete_session_chunks", R"(
-    with fetched as (delete from stage.take_pieces where take_id = $1 returning piece, bytes)
+    with fetched as (delete from stage.ingest_chunks where take_id = $1 returning piece, bytes)
     select coalesce(string_agg(bytes, '' order by piece), '') as bytes,
-        coalesce(bool_or(length(bytes) = 0), false) or not exists (select from stage.takes
+        coalesce(bool_or(length(bytes) = 0), false) or not exists (select from stage.ingest_sessions
             where take_id = $1 and outcome is null and piece_at > now() - interval '10 s') as is_last
     from fetched)"};
 constexpr db::statement call_end_ingest_session{
     "stage.call_end_ingest_session", "select stage.end_ingest_session($1, 'lost')"};
 constexpr db::statement delete_old_ingest_sessions{
-    "stage.delete_old_takes", "delete from stage.takes where piece_at < now() - interval '1 hour'"};
+    "stage.delete_old_takes", "delete from stage.ingest_sessions where piece_at < now() - interval '1 hour'"};
 
 } // namespace
 
 const db::due_condition ingest_session_is_waiting{std::chrono::seconds(2), R"(
-    exists (select from stage.takes where fed_since is null and outcome is null and piece_at > now() - interval '10 s'))"};
+    exists (select from stage.ingest_sessions where fed_since is null and outcome is null and piece_at > now() - interval '10 s'))"};
 
 std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const video_chunk& chunk)
 {

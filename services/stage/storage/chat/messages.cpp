@@ -36,8 +36,8 @@ constexpr db::statement select_messages_after{"stage.select_messages_after", R"(
 // Of two rows of reactions for one show, the second stays without an owner, so that the totals stay.
 constexpr db::statement move_chat_rows{"stage.move_chat_rows", R"(
     with said as (update stage.messages set user_id = $2 where user_id = $1),
-    tapped as (update stage.taps t set user_id = case when not exists (
-        select from stage.taps where show_id = t.show_id and user_id = $2) then $2::uuid end where user_id = $1),
+    tapped as (update stage.reaction_counts t set user_id = case when not exists (
+        select from stage.reaction_counts where show_id = t.show_id and user_id = $2) then $2::uuid end where user_id = $1),
     doubled as (delete from stage.bans where user_id = $1 and course_id in (select course_id from stage.bans where user_id = $2))
     update stage.bans set user_id = $2
     where user_id = $1 and course_id not in (select course_id from stage.bans where user_id = $2))"};
@@ -46,11 +46,11 @@ constexpr db::statement hide_messages_everywhere{"stage.hide_messages_everywhere
     from (select distinct show_id from stage.messages where user_id = $1 order by show_id) written)"};
 constexpr db::statement erase_chat_rows{"stage.erase_chat_rows", R"(
     with said as (update stage.messages set user_id = null, name = null, text = '', html = null where user_id = $1),
-    tapped as (update stage.taps set user_id = null where user_id = $1)
+    tapped as (update stage.reaction_counts set user_id = null where user_id = $1)
     update stage.bans set name = null where user_id = $1)"};
 constexpr db::statement delete_retained_bans{"stage.delete_retained_bans", R"(
     delete from stage.bans
-    where user_id in (select user_id from accounts.v_ended_accounts where ended_at < now() - interval '1 year'))"};
+    where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 constexpr db::statement delete_old_chats{"stage.delete_old_chats", R"(
     delete from stage.chats where show_id in (
         select show_id from stage.chats c where created_at < now() - interval '1 year'

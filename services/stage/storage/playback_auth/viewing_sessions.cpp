@@ -33,10 +33,10 @@ constexpr db::statement move_viewed_minutes{"stage.move_viewed_minutes", R"(
     set seconds = least(m.seconds + excluded.seconds, 60), tickets = m.tickets + excluded.tickets)"};
 constexpr db::statement delete_viewings_of{"stage.delete_viewings_of", R"(
     with counts as (delete from stage.token_counts where user_id = $1)
-    delete from stage.viewings where user_id = $1)"};
+    delete from stage.viewing_sessions where user_id = $1)"};
 constexpr db::statement delete_old_viewings{"stage.delete_old_viewings", R"(
-    delete from stage.viewings where viewing_id in (
-        select viewing_id from stage.viewings where seen_at < now() - interval '2 hours' for update skip locked))"};
+    delete from stage.viewing_sessions where viewing_id in (
+        select viewing_id from stage.viewing_sessions where seen_at < now() - interval '2 hours' for update skip locked))"};
 constexpr db::statement delete_old_token_counts{"stage.delete_old_token_counts",
     "delete from stage.token_counts where since < now() - interval '1 hour'"};
 constexpr db::statement delete_old_minutes{"stage.delete_old_minutes", R"(

@@ -41,7 +41,7 @@ constexpr db::statement mark_notified_viewers{"stage.mark_called_guests", R"(
     returning g.user_id, g.show_id, not exists (select from tickets.v_requested_tickets t
         where t.show_id = g.show_id and t.user_id = g.user_id and t.is_valid) as is_unasked,
       s.course_id, s.title, s.began_at, exists (
-        select from stage.viewings v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
+        select from stage.viewing_sessions v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
             and v.seen_at > s.began_at - interval '40 seconds') as is_there)"};
 
 struct viewer_to_notify

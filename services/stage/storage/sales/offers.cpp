@@ -25,7 +25,7 @@ constexpr db::statement select_redundant_paths{"stage.select_redundant_paths",
 constexpr db::statement select_offerable{"stage.select_offerable", R"(
     select product_id, coalesce(w.title, o.title) as title, coalesce($2 = any (w.whole_courses), false) as is_whole_course,
       o.title is not null as is_shown, w.title is not null as is_on_sale
-    from (select product_id, title, courses, whole_courses, created_at from billing.v_shop_window
+    from (select product_id, title, courses, whole_courses, created_at from billing.v_storefront
       where seller_id = (select seller_id from billing.v_seller_courses where course_id = $2)) w
     full join (select product_id, title from stage.offers where show_id = $1 and hidden_at is null) o using (product_id)
     order by 3 desc, $2 = any (w.courses) desc nulls last, cardinality(w.courses), w.created_at, product_id)"};

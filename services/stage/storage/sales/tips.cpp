@@ -17,10 +17,10 @@ namespace {
 constexpr db::statement select_tip_product{"stage.select_thanks_item", R"(
     select item_id as product_id, is_on, array(select currency from billing.v_open_amounts a
       where a.item_id = i.item_id and is_on and not is_cancelled and sells_until > now()) as currencies
-    from stage.thanks_items i where show_id = $1)"};
+    from stage.tip_items i where show_id = $1)"};
 
 // $1 maps a language to the product title. A show that is no longer streamed here counts as cancelled.
-constexpr db::statement upsert_tip_products{"stage.upsert_thanks_items", R"(
+constexpr db::statement upsert_tip_products{"stage.upsert_tip_items", R"(
     with shows as (select show_id, course_id, title, is_cancelled, greatest(ends_at, ended_at) + interval '14 days' as sells_until
         from stage.live_shows() where greatest(ends_at, ended_at) > now() - interval '15 days'),
       wanted as (select show_id, course_id, coalesce($1::jsonb ->> (select n.locale from accounts.v_roles r
@@ -28,50 +28,50 @@ constexpr db::statement upsert_tip_products{"stage.upsert_thanks_items", R"(
             order by user_id limit 1), $1::jsonb ->> 'ru') || ': ' || title, title, is_cancelled, sells_until
         from shows s
         except select show_id, course_id, title, show_title, is_cancelled, sells_until
-        from stage.thanks_items where sells_until > now() - interval '1 day'),
-      saved as (insert into stage.thanks_items (show_id, course_id, title, show_title, is_cancelled, sells_until)
+        from stage.tip_items where sells_until > now() - interval '1 day'),
+      saved as (insert into stage.tip_items (show_id, course_id, title, show_title, is_cancelled, sells_until)
         select * from wanted order by show_id
         on conflict (show_id) do update set course_id = excluded.course_id, title = excluded.title,
           show_title = excluded.show_title, is_cancelled = excluded.is_cancelled, sells_until = excluded.sells_until
         returning course_id),
-      gone as (update stage.thanks_items set is_cancelled = true
+      gone as (update stage.tip_items set is_cancelled = true
         where sells_until > now() and not is_cancelled and show_id not in (select show_id from shows) returning course_id)
     select course_id from saved union select course_id from gone)"};
 
 constexpr db::statement update_tips_enabled{"stage.update_thanks_switch",
-    "update stage.thanks_items set is_on = $2 where show_id = $1 and is_on <> $2"};
+    "update stage.tip_items set is_on = $2 where show_id = $1 and is_on <> $2"};
 
 constexpr db::statement select_tip_restrictions{"stage.select_tip_restrictions",
     "select not (stage.chat_rules($1) -> 'is_open')::boolean as is_closed, stage.is_banned($1, $2)"};
 
 // Also bounds the table: a user keeps 20 rows for a show.
 constexpr db::statement insert_tip_message{"stage.insert_tip_message", R"(
-    with dropped as (delete from stage.thanks_words where show_id = $1 and user_id = $2 and written_at <= (
-      select written_at from stage.thanks_words where show_id = $1 and user_id = $2 order by written_at desc offset 19 limit 1))
-    insert into stage.thanks_words (show_id, user_id, words, is_anonymous) values ($1, $2, $3, $4))"};
+    with dropped as (delete from stage.tip_messages where show_id = $1 and user_id = $2 and written_at <= (
+      select written_at from stage.tip_messages where show_id = $1 and user_id = $2 order by written_at desc offset 19 limit 1))
+    insert into stage.tip_messages (show_id, user_id, words, is_anonymous) values ($1, $2, $3, $4))"};
 
 // An order without a message bypassed the tip form, so its buyer has not agreed to be named.
 constexpr db::statement claim_unposted_tips{"stage.claim_unposted_tips", R"(
     with due as (select o.order_id, i.show_id, o.user_id, o.currency, o.total, o.created_at, o.paid_at
-        from stage.thanks_items i join billing.v_goods_sales o using (item_id)
+        from stage.tip_items i join billing.v_goods_sales o using (item_id)
         where o.state = 'paid' and i.sells_until > now() - interval '30 days' and coalesce(o.user_id = $1::uuid, true)
-          and not exists (select from stage.told_thanks t where t.order_id = o.order_id)
+          and not exists (select from stage.announced_tips t where t.order_id = o.order_id)
         order by o.paid_at limit 200),
-      told as (insert into stage.told_thanks select order_id, show_id from due order by order_id
+      told as (insert into stage.announced_tips select order_id, show_id from due order by order_id
         on conflict do nothing returning order_id)
     select d.*, coalesce(w.words, '') as words, coalesce(w.is_anonymous, true) as is_anonymous
-    from due d join told using (order_id) left join lateral (select words, is_anonymous from stage.thanks_words
+    from due d join told using (order_id) left join lateral (select words, is_anonymous from stage.tip_messages
       where show_id = d.show_id and user_id = d.user_id and written_at <= d.created_at order by written_at desc limit 1) w on true
     order by d.show_id, d.paid_at)"};
 
 constexpr db::statement delete_old_tips{"stage.delete_old_thanks", R"(
-    with words as (delete from stage.thanks_words where written_at < now() - interval '30 days')
-    delete from stage.told_thanks t where not exists (select from billing.v_goods_sales o where o.order_id = t.order_id))"};
+    with words as (delete from stage.tip_messages where written_at < now() - interval '30 days')
+    delete from stage.announced_tips t where not exists (select from billing.v_goods_sales o where o.order_id = t.order_id))"};
 
 constexpr db::statement move_tip_messages{
-    "stage.move_tip_messages", "update stage.thanks_words set user_id = $2 where user_id = $1"};
+    "stage.move_tip_messages", "update stage.tip_messages set user_id = $2 where user_id = $1"};
 constexpr db::statement delete_tip_messages{
-    "stage.delete_tip_messages", "delete from stage.thanks_words where user_id = $1"};
+    "stage.delete_tip_messages", "delete from stage.tip_messages where user_id = $1"};
 
 auto& tips_posted = metrics::get_counter("coursegate_stage_tips_total", "Paid tips posted to a chat");
 

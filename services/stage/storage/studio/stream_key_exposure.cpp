@@ -12,14 +12,14 @@ namespace coursegate::stage {
 namespace {
 
 constexpr db::statement upsert_key_reader{"stage.upsert_key_reader", R"(
-    insert into stage.key_readers as r (show_id, user_id, key_salt)
+    insert into stage.stream_key_viewers as r (show_id, user_id, key_salt)
     select show_id, $2, key_salt from stage.streams where show_id = $1
     on conflict (show_id, user_id) do update set key_salt = excluded.key_salt where r.key_salt <> excluded.key_salt)"};
 
 // No notification for a past show that was never streamed.
 constexpr db::statement update_keys_of_former_staff{"stage.update_keys_of_former_staff", R"(
     with gone as (
-        delete from stage.key_readers r using stage.streams t, tickets.v_shows s
+        delete from stage.stream_key_viewers r using stage.streams t, tickets.v_shows s
         where t.show_id = r.show_id and s.show_id = r.show_id and (r.key_salt <> t.key_salt or not exists (
             select from accounts.v_roles where user_id = r.user_id and (role = 'admin' or role = 'author' and course_id = s.course_id)
             union all select from accounts.v_team_members where user_id = r.user_id and course_id = s.course_id and rights @> '{sales}'))
@@ -34,14 +34,14 @@ constexpr db::statement update_keys_of_former_staff{"stage.update_keys_of_former
     where s.state <> 'waiting' or s.ends_at > now())"};
 
 constexpr db::statement move_key_reader_row{"stage.move_key_reader", R"(
-    with gone as (delete from stage.key_readers where user_id = $1 returning *)
-    insert into stage.key_readers (show_id, user_id, key_salt)
+    with gone as (delete from stage.stream_key_viewers where user_id = $1 returning *)
+    insert into stage.stream_key_viewers (show_id, user_id, key_salt)
     select show_id, coalesce($2, gen_random_uuid()), key_salt from gone on conflict do nothing)"};
 
 } // namespace
 
 const db::due_condition stream_key_has_readers{
-    std::chrono::seconds(4), "exists (select from stage.key_readers)"};
+    std::chrono::seconds(4), "exists (select from stage.stream_key_viewers)"};
 
 void record_key_reader(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
 {

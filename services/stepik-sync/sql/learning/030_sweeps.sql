@@ -39,7 +39,7 @@ create or replace view v_course_health as
         order by started_at desc limit 1) s on true;
 
 -- The kind says who can help: the author, nobody, or the operator.
-create or replace view v_faults as
+create or replace view v_problems as
     select case when problem_names && '{unreadable_key,wrong_secret,token_refused,course_not_found,grade_book_not_visible}' then 'stepik'
                 when 'stepik_unreachable' = any (problem_names) then 'stepik_away'
                 when problem_names && '{sweep_too_old,not_reported}'

@@ -1,4 +1,4 @@
-// The QR codes and files of a requested notification. They stay encrypted in telegram.wanted_notices, which loses them
+// The QR codes and files of a requested notification. They stay encrypted in telegram.notification_requests, which loses them
 // when the notification ends, and an email gets them only while it is being sent.
 #pragma once
 

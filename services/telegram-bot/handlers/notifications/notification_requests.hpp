@@ -1,4 +1,4 @@
-// Notifications that other daemons request: notification_requested → telegram.wanted_notices → telegram.notices, as with
+// Notifications that other daemons request: notification_requested → telegram.notification_requests → telegram.notifications, as with
 // unlocks.
 #pragma once
 

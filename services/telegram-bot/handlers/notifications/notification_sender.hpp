@@ -1,6 +1,6 @@
 // Notifications about unlocked videos: sent once, soon, and batched, by Telegram or by email.
 //
-// grant_issued → telegram.openings (here) → telegram.notices (unlocked_lessons.hpp) → the send queue, or an email
+// grant_issued → telegram.unlocked_lessons (here) → telegram.notifications (unlocked_lessons.hpp) → the send queue, or an email
 // (email_hooks.hpp) → notification_sent. Each arrow is one transaction.
 #pragma once
 

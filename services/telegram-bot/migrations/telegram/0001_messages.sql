@@ -18,7 +18,7 @@ create table bots (
 );
 
 -- How much of a bot's allowance is used. The row is locked while messages are claimed: one instance at a time.
-create table bot_paces (
+create table bot_rate_limits (
     bot text primary key,
     paced_until timestamptz not null default 'epoch', -- up to here
     closed_until timestamptz not null default 'epoch' -- rate limited (429); only ever moves later
@@ -115,21 +115,21 @@ create table dialogues (
 
 -- Sync requests to stepik-sync and their results. The result may arrive first, if the sync was not requested through a
 -- bot or its row is still being written. Rows are kept two days.
-create table checks (
+create table progress_checks (
     request_id uuid primary key,
     course_id bigint not null,
     outcome text, -- of sync_completed; null: no response yet
     newly_passed bigint[] not null default '{}', -- lessons
     noted_at timestamptz not null default now()
 );
-create index checks_by_age on checks (noted_at);
+create index progress_checks_by_age on progress_checks (noted_at);
 
 -- The message that shows the sync result. One message may wait for several courses, and several messages for one
 -- check.
 create table check_messages (
     bot text not null,
     key text not null, -- of the message, in `messages`
-    request_id uuid not null references checks on delete cascade,
+    request_id uuid not null references progress_checks on delete cascade,
     chat_id bigint not null,
     message_id bigint, -- Telegram's, where a message that was there already waits
     user_id uuid not null,

@@ -2,7 +2,7 @@
 -- before it is sent, so a crash loses neither.
 
 -- A lesson unlocked for a user: one permanent row, however many grants, events and deliveries report it.
-create table openings (
+create table unlocked_lessons (
     user_id uuid not null,
     course_id bigint not null,
     lesson_id bigint not null,
@@ -14,21 +14,21 @@ create table openings (
     dropped text, -- why no notification is sent
     primary key (user_id, course_id, lesson_id)
 );
-create index openings_waiting on openings (user_id) where notice_id is null and dropped is null;
-create index openings_by_notice on openings (notice_id) where notice_id is not null;
+create index unlocked_lessons_waiting on unlocked_lessons (user_id) where notice_id is null and dropped is null;
+create index unlocked_lessons_by_notice on unlocked_lessons (notice_id) where notice_id is not null;
 
 -- Subscribers: users who may have pending notifications. The transaction that decides what to send locks the row.
-create table listeners (
+create table notification_recipients (
     user_id uuid primary key,
     is_urgent boolean not null, -- has a fresh unlock, which goes before backfill
     due_at timestamptz, -- check the person then; null: nothing waits
     told_at timestamptz -- the last notification; unlocks within a minute of it are batched
 ) with (fillfactor = 70);
-create index listeners_due on listeners (is_urgent desc, due_at) where due_at is not null;
+create index notification_recipients_due on notification_recipients (is_urgent desc, due_at) where due_at is not null;
 
 -- One notification to one user by one channel. An unlock is in one notification; it gets another only when Telegram
 -- has not accepted the first.
-create table notices (
+create table notifications (
     notice_id uuid primary key,
     user_id uuid not null,
     channel text not null,
@@ -45,12 +45,12 @@ create table notices (
     -- The recipient's preferences are checked again when an email is sent.
     is_urgent boolean not null default false, -- sent regardless of preferences
     until timestamptz, -- later it is not sent
-    constraint notices_channel_known check (channel in ('telegram', 'email')),
+    constraint notifications_channel_known check (channel in ('telegram', 'email')),
     -- unsure: an email's repeated try ended like the first, and nobody knows whether it arrived
-    constraint notices_state_known check (state in ('waiting', 'sending', 'told', 'failed', 'unsure')),
-    constraint notices_told_at check ((told_at is not null) = (state = 'told'))
+    constraint notifications_state_known check (state in ('waiting', 'sending', 'told', 'failed', 'unsure')),
+    constraint notifications_told_at check ((told_at is not null) = (state = 'told'))
 );
-create index notices_open on notices (channel, due_at) where state in ('waiting', 'sending');
+create index notifications_open on notifications (channel, due_at) where state in ('waiting', 'sending');
 
 -- A course's staff are notified once when something breaks, and once when it is over. The slices declare the kinds
 -- (libs/faults).
@@ -81,7 +81,7 @@ create table incident_chats (
 );
 
 -- Any daemon can notify a person with the event notification_requested. The request waits here until the person may be notified.
-create table wanted_notices (
+create table notification_requests (
     user_id uuid not null,
     fact text not null,
     wanted text, -- data of the event, as long as it may be needed
@@ -92,12 +92,12 @@ create table wanted_notices (
     about_user_id uuid, -- another person whom it names or quotes
     primary key (user_id, fact)
 );
-create index wanted_notices_waiting on wanted_notices (user_id) where notice_id is null and dropped is null;
-create index wanted_notices_by_subject on wanted_notices (about_user_id) where about_user_id is not null;
-create index wanted_notices_by_notice on wanted_notices (notice_id) where notice_id is not null;
+create index notification_requests_waiting on notification_requests (user_id) where notice_id is null and dropped is null;
+create index notification_requests_by_subject on notification_requests (about_user_id) where about_user_id is not null;
+create index notification_requests_by_notice on notification_requests (notice_id) where notice_id is not null;
 
 -- What an author sends to people who are not their students has a daily limit.
-create table unasked_notices (
+create table unsolicited_notifications (
     user_id uuid not null,
     fact text not null,
     course_id bigint not null,
@@ -108,4 +108,4 @@ create table unasked_notices (
     admitted_at timestamptz not null default now(),
     primary key (user_id, fact)
 );
-create index unasked_notices_counted on unasked_notices (admitted_at) where is_counted;
+create index unsolicited_notifications_counted on unsolicited_notifications (admitted_at) where is_counted;

@@ -72,7 +72,7 @@ create table mail_setup (
     has_server boolean not null
 );
 
-create table automatic_letters (
+create table automated_messages (
     course_id bigint not null,
     audience text not null check (audience in ('stuck', 'away', 'finishing')),
     is_on boolean not null,
@@ -85,7 +85,7 @@ create table automatic_letters (
 );
 
 -- An automated message is sent once for each row here.
-create table told_occasions (
+create table automated_message_deliveries (
     user_id uuid not null,
     course_id bigint not null,
     occasion text not null, -- 'stuck/<lesson>', 'away/<day of the last visit>', 'finishing'

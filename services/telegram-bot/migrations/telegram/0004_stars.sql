@@ -71,7 +71,7 @@ create index gift_calls_by_time on gift_calls (bot, asked_at);
 create index gift_calls_by_user on gift_calls (user_id) where user_id is not null;
 
 -- Gifts in a bot's transactions that belong to no call: a restored backup has lost their calls.
-create table stray_gifts (
+create table unmatched_gifts (
     bot_id bigint not null,
     transaction_id text not null,
     chat_id bigint not null,

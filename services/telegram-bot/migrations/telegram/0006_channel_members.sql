@@ -2,7 +2,7 @@
 -- what the bot knows about the members, and the sweep compares that with their access.
 
 -- One row for each channel that has a course.
-create table channel_doors (
+create table channel_invite_links (
     channel_id uuid primary key references channels on delete cascade,
     invite_link text, -- opening it creates a join request, so the link alone admits nobody
     link_due_at timestamptz not null default now(), -- when the link is made, or checked for a revocation
@@ -13,7 +13,7 @@ create table channel_doors (
 ) with (fillfactor = 50);
 
 -- channel_rights() as of the last sweep, with each person's longest access. The home page reads this table.
-create table channel_holders (
+create table channel_entitlements (
     channel_id uuid not null references channels on delete cascade,
     user_id uuid not null,
     why text not null,
@@ -21,7 +21,7 @@ create table channel_holders (
     until timestamptz,
     primary key (user_id, channel_id)
 );
-create index on channel_holders (channel_id);
+create index on channel_entitlements (channel_id);
 
 -- A Telegram account that has asked to join, was seen joining, or has the channel.
 create table channel_members (

@@ -38,7 +38,7 @@ create table channel_posts (
 create index channel_posts_due on channel_posts (due_at) where due_at is not null;
 create index channel_posts_by_message on channel_posts (chat_id, message_id);
 
-create table post_paces (
+create table post_rate_limits (
     channel_id uuid primary key references channels on delete cascade,
     calls timestamptz[] not null default '{}', -- of the last minute, oldest first
     closed_until timestamptz not null default 'epoch' -- after a 429

@@ -3,6 +3,6 @@
 -- Published: the fourth timestamp of a grant.
 create or replace view v_notices as
     select o.user_id, o.course_id, o.lesson_id, n.channel, n.told_at
-    from openings o join notices n using (notice_id) where n.told_at is not null;
+    from unlocked_lessons o join notifications n using (notice_id) where n.told_at is not null;
 
-create or replace view v_unasked_notices as select token, user_id, senders from unasked_notices;
+create or replace view v_unsolicited_notifications as select token, user_id, senders from unsolicited_notifications;

@@ -71,7 +71,7 @@ language sql stable as $$
                         and o.given_at > coalesce(p.offers_decided_at, '-infinity') offset 0)) then ''
         end,
         (not k.is_enrolled or (n.telegram_id is null
-            and exists (select from accounts.v_stepik_notes s where s.user_id = r.user_id)
+            and exists (select from accounts.v_unverified_stepik_ids s where s.user_id = r.user_id)
             and not exists (select from accounts.v_emails m where m.user_id = r.user_id and m.proved_at is not null)))
             and not k.has_accepted
     -- After DISTINCT ON or "nth = 1" the planner would expect a few hundred people, and look each of them up singly.
@@ -82,7 +82,7 @@ language sql stable as $$
             and e.course_id = any (delivery_routes.courses)) f where nth <= 1) r
     left join accounts.v_notice_settings n on n.user_id = r.user_id
     left join accounts.v_readers p on p.user_id = r.user_id and is_offer
-    left join accounts.v_refused_senders x on x.user_id = r.user_id
+    left join accounts.v_blocked_senders x on x.user_id = r.user_id
         and (x.sender in ('course/' || r.course_id, 'user/' || writer) or x.sender in (
             select 'user/' || a.user_id from accounts.v_roles a where a.role = 'author' and a.course_id = r.course_id))
     left join telegram.chats t on t.bot = any (delivery_routes.bots) and t.chat_id = n.telegram_id and not t.is_group and t.gone_at is null
@@ -111,7 +111,7 @@ language sql stable as $$
             when 'away' then 'away/' || (r.last_viewed at time zone 'UTC')::date
             when 'stuck' then 'stuck/' || coalesce((select lesson_id from telegram.next_lesson_of(r.user_id, r.course_id)), 0)
             end as occasion offset 0) o
-        cross join lateral (select o.occasion is not null and exists (select from telegram.told_occasions t
+        cross join lateral (select o.occasion is not null and exists (select from telegram.automated_message_deliveries t
             where t.user_id = r.user_id and t.course_id = r.course_id and t.occasion = o.occasion) as was_told) t
         where not is_automatic or (not t.was_told and r.last_viewed > now() - interval '30 days'))
     select *, case when bot is null then 'declined'
@@ -136,7 +136,7 @@ begin
     return query select coalesce((select r.first_name from accounts.v_readers r where r.user_id = person), ''),
         coalesce(nullif(c.title, ''), course::text), coalesce(nullif(c.contact, ''), w.email, ''),
         case when c.contact ~ '^[^@/]+@' then c.contact else coalesce(w.email, '') end
-    from (select) one left join catalog.v_course_heads c on c.course_id = course
+    from (select) one left join catalog.v_course_titles c on c.course_id = course
     left join accounts.v_notice_settings w on w.user_id = writer
         and (exists (select from accounts.v_roles r where r.user_id = writer and (r.role = 'admin' or r.course_id = course))
             or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course));
@@ -147,7 +147,7 @@ create or replace function broadcast_summary(id uuid)
 returns table (stage text, course_ids bigint[], course_title text, author text) language sql stable as $$
     select case b.state when 'confirmed' then 'accepted' when 'running' then 'sending' else b.state end, c.ids,
         (select string_agg(coalesce(nullif(h.title, ''), course_id::text), ', ' order by course_id)
-            from unnest(c.ids) as course_id left join catalog.v_course_heads h using (course_id)),
+            from unnest(c.ids) as course_id left join catalog.v_course_titles h using (course_id)),
         coalesce((select email from accounts.v_notice_settings n where n.user_id = b.written_by), '')
     from telegram.broadcasts b, lateral (select coalesce(b.courses, array[b.course_id]) as ids) c
     where b.broadcast_id = id $$;

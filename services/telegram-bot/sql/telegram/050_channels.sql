@@ -60,7 +60,7 @@ $$;
 
 -- The courses in which the owner of a Telegram id has the `sales` permission. `served`: those of a bot; empty: all.
 create or replace function courses_sold_by(person bigint, served bigint[]) returns bigint[] language sql stable as $$
-    select array(select h.course_id from accounts.v_students s, catalog.v_course_heads h
+    select array(select h.course_id from accounts.v_students s, catalog.v_course_titles h
         where s.telegram_id = person and (served = '{}' or h.course_id = any (served))
             and (exists (select from accounts.v_roles r where r.user_id = s.user_id
                     and (r.role = 'admin' or r.role = 'author' and r.course_id = h.course_id))
@@ -210,7 +210,7 @@ create or replace view v_show_channels as
     select g.show_id, c.title from channel_shows g join channels c using (channel_id)
     where (c.can_invite or c.username is not null) and not is_show_channel_unavailable(g.show_id);
 
-create or replace view channel_faults as
+create or replace view channel_problems as
     select 'channel_rights' as kind, course_id, null::timestamptz as since, 1::bigint as n, channel_buyers(c) as people,
         title as detail
     from channels c

@@ -22,11 +22,11 @@ $$;
 -- Why the member has no access. `is_sure`: a record says so, and not just the absence of a row.
 create or replace function access_loss_reason(m channel_members, out loss text, out is_sure boolean) language plpgsql stable as $$
 declare
-    account uuid := coalesce((select joined_to from accounts.v_joined_accounts where user_id = m.user_id), m.user_id);
+    account uuid := coalesce((select joined_to from accounts.v_merged_accounts where user_id = m.user_id), m.user_id);
 begin
     loss := case
         when m.why is null then 'never_had'
-        when exists (select from accounts.v_ended_accounts where user_id = account and joined_to is null) then 'erased'
+        when exists (select from accounts.v_closed_accounts where user_id = account and joined_to is null) then 'erased'
         when exists (select from accounts.v_students where user_id = account and telegram_id is distinct from m.telegram_id)
             then 'unlinked'
         when m.why = 'show' and exists (select from telegram.v_shows
@@ -39,8 +39,8 @@ begin
     is_sure := loss is not null;
     if loss is null and m.why = 'course' then
         loss := case when exists (
-            select from catalog.v_access_ends where course_id = m.source::bigint and access_until <= now()
-            union all select from accounts.v_student_ends
+            select from catalog.v_access_expiries where course_id = m.source::bigint and access_until <= now()
+            union all select from accounts.v_student_expiries
             where user_id = account and course_id = m.source::bigint and access_until <= now()) then 'ended'
             when (select with_course from telegram.channels where channel_id = m.channel_id) then 'course_closed' end;
     elsif loss is null and m.why = 'show' then
@@ -56,18 +56,18 @@ create or replace function is_due_for_removal(m channel_members) returns boolean
 $$;
 
 -- The rights of an account that was merged into another count for that other one, before their slices have moved them.
-create or replace function refresh_channel_holders(c channels) returns void language plpgsql as $$
+create or replace function refresh_channel_entitlements(c channels) returns void language plpgsql as $$
 begin
     with fresh as materialized (
         select distinct on (1) coalesce(j.joined_to, r.user_id) as user_id, r.why, r.source, r.until
-        from telegram.channel_rights() r left join accounts.v_joined_accounts j using (user_id)
+        from telegram.channel_rights() r left join accounts.v_merged_accounts j using (user_id)
         where r.channel_id = c.channel_id and (r.why <> 'staff' or c.username is null)
         order by 1, r.why <> 'staff', r.until desc, r.why, r.source),
-    gone as (delete from telegram.channel_holders h
+    gone as (delete from telegram.channel_entitlements h
         where h.channel_id = c.channel_id and not exists (select from fresh f where f.user_id = h.user_id))
-    insert into telegram.channel_holders
+    insert into telegram.channel_entitlements
     select c.channel_id, * from (select * from fresh
-        except select user_id, why, source, until from telegram.channel_holders where channel_id = c.channel_id) changed
+        except select user_id, why, source, until from telegram.channel_entitlements where channel_id = c.channel_id) changed
     on conflict (user_id, channel_id) do update set why = excluded.why, source = excluded.source, until = excluded.until;
 end $$;
 
@@ -79,7 +79,7 @@ declare
 begin
     update telegram.channel_members m set has_right = true, user_id = h.user_id, why = h.why, source = h.source,
         until = h.until, loss = null, lost_at = null, is_sure = false, is_held = false
-    from telegram.channel_holders h join accounts.v_students s using (user_id)
+    from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and m.channel_id = c.channel_id and m.telegram_id = s.telegram_id
         and (m.has_right, m.user_id, m.why, m.source, m.until) is distinct from (true, h.user_id, h.why, h.source, h.until);
 
@@ -87,15 +87,15 @@ begin
     update telegram.channel_members m set has_right = false, lost_at = now(),
         (loss, is_sure) = (select * from telegram.access_loss_reason(m))
     where m.channel_id = c.channel_id and m.loss is null and (m.has_right or m.is_managed)
-        and not exists (select from telegram.channel_holders h join accounts.v_students s using (user_id)
+        and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
             where h.channel_id = c.channel_id and s.telegram_id = m.telegram_id)
-        and not exists (select from telegram.channel_holders h join accounts.v_students s using (user_id)
+        and not exists (select from telegram.channel_entitlements h join accounts.v_students s using (user_id)
             where h.channel_id = c.channel_id and h.user_id = m.user_id and h.why = 'staff' and s.telegram_id is null);
 
     select count(*) filter (where loss is not null and not is_sure), count(*) into unsure, managed
     from telegram.channel_members where channel_id = c.channel_id and status = 'inside' and is_managed;
     if unsure >= least(100, greatest(10, managed / 2)) or (unsure > 0
-        and not exists (select from catalog.v_course_heads where course_id = c.course_id and state = 'connected')) then
+        and not exists (select from catalog.v_course_titles where course_id = c.course_id and state = 'connected')) then
         update telegram.channel_members set is_held = true
         where channel_id = c.channel_id and status = 'inside' and is_managed and loss is not null and not is_sure and not is_held;
     end if;
@@ -113,7 +113,7 @@ begin
     end if;
     insert into telegram.channel_members (channel_id, telegram_id, user_id, doubted_at, due_at)
     select c.channel_id, s.telegram_id, s.user_id, now(), now()
-    from telegram.channel_holders h join accounts.v_students s using (user_id)
+    from telegram.channel_entitlements h join accounts.v_students s using (user_id)
     where h.channel_id = c.channel_id and s.telegram_id is not null
         and not exists (select from telegram.channel_members m where m.channel_id = c.channel_id and m.telegram_id = s.telegram_id)
     limit 5 on conflict do nothing;
@@ -129,23 +129,23 @@ declare
     c telegram.channels;
     began timestamptz;
 begin
-    insert into telegram.channel_doors (channel_id) select channel_id from telegram.channels n
-    where course_id is not null and not exists (select from telegram.channel_doors where channel_id = n.channel_id)
+    insert into telegram.channel_invite_links (channel_id) select channel_id from telegram.channels n
+    where course_id is not null and not exists (select from telegram.channel_invite_links where channel_id = n.channel_id)
     on conflict do nothing;
     loop
-        select n.* into c from telegram.channel_doors d join telegram.channels n using (channel_id)
+        select n.* into c from telegram.channel_invite_links d join telegram.channels n using (channel_id)
         where d.sweep_due_at <= now() order by d.sweep_due_at limit 1 for no key update of d skip locked;
         if not found then
             return false;
         end if;
         began := clock_timestamp();
-        perform telegram.refresh_channel_holders(c);
+        perform telegram.refresh_channel_entitlements(c);
         if c.course_id is not null then -- a channel without a course removes nobody
             perform telegram.reconcile_members(c);
             perform telegram.plan_member_calls(c);
         end if;
         -- A large channel is swept less often. A link older than the bot's administrator role is invalid.
-        update telegram.channel_doors set sweep_due_at = clock_timestamp()
+        update telegram.channel_invite_links set sweep_due_at = clock_timestamp()
                 + least(interval '15 seconds', greatest(interval '4 seconds', 20 * (clock_timestamp() - began))),
             link_due_at = case when link_checked_at < c.admin_since and link_due_at > now() + interval '15 seconds'
                 then now() else link_due_at end
@@ -160,17 +160,17 @@ end $$;
 -- until it is removed.
 create or replace function purge_members() returns void language plpgsql as $$
 begin
-    -- A sweep changes the same rows in another order. It locks its row of channel_doors, which serializes the two.
-    perform from telegram.channel_doors order by channel_id for no key update;
-    update telegram.channel_members m set user_id = j.joined_to from accounts.v_joined_accounts j where j.user_id = m.user_id;
-    delete from telegram.channel_holders h using accounts.v_ended_accounts e where e.user_id = h.user_id;
+    -- A sweep changes the same rows in another order. It locks its row of channel_invite_links, which serializes the two.
+    perform from telegram.channel_invite_links order by channel_id for no key update;
+    update telegram.channel_members m set user_id = j.joined_to from accounts.v_merged_accounts j where j.user_id = m.user_id;
+    delete from telegram.channel_entitlements h using accounts.v_closed_accounts e where e.user_id = h.user_id;
     insert into telegram.retained_bans select user_id, channel_id
-    from telegram.channel_members join accounts.v_ended_accounts using (user_id) where status = 'banned' on conflict do nothing;
+    from telegram.channel_members join accounts.v_closed_accounts using (user_id) where status = 'banned' on conflict do nothing;
     update telegram.channel_members set name = '', username = '', language_code = '', user_id = null, has_right = false,
         why = null, source = null, until = null, loss = 'erased', lost_at = now(), is_sure = true, is_held = false
     where (channel_id, telegram_id) in (
-        select channel_id, telegram_id from telegram.channel_members join accounts.v_ended_accounts using (user_id)
-        union select channel_id, telegram_id from telegram.channel_members join accounts.v_left_chats using (telegram_id)
+        select channel_id, telegram_id from telegram.channel_members join accounts.v_closed_accounts using (user_id)
+        union select channel_id, telegram_id from telegram.channel_members join accounts.v_unlinked_chats using (telegram_id)
         where seen_at <= left_at and user_id is null and loss is distinct from 'erased');
     delete from telegram.channel_members
     where not is_managed and not is_leaving and status <> 'ejected'
@@ -178,7 +178,7 @@ begin
             and (status in ('unknown', 'left') or (status = 'banned' and user_id is null))));
 end $$;
 
-create or replace view member_faults as
+create or replace view member_problems as
     select case when m.is_held then 'channel_removals_held' else 'channel_members_stuck' end as kind, c.course_id,
         min(coalesce(m.lost_at, m.asked_at)) as since, count(*) as n, c.title
     from channel_members m join channels c using (channel_id)
@@ -202,7 +202,7 @@ begin
     m.has_right := false;
     m.user_id := coalesce(m.user_id, account);
     for holder in select account where account is not null
-        union all select user_id from accounts.v_joined_accounts where joined_to = account
+        union all select user_id from accounts.v_merged_accounts where joined_to = account
     loop
         select * into r from telegram.channel_rights() where channel_id = m.channel_id and user_id = holder
         order by why <> 'staff', until desc, why, source limit 1;
@@ -275,11 +275,11 @@ begin
     bots := array(select unnest(bots) except select bot from telegram.member_pauses where until > now());
     return query with due as (
         select d.channel_id, c.bot, c.chat_id, d.link_due_at <= now() and c.can_invite as is_link
-        from telegram.channel_doors d join telegram.channels c using (channel_id)
+        from telegram.channel_invite_links d join telegram.channels c using (channel_id)
         where c.bot = any (bots) and c.course_id is not null and c.username is null
             and ((d.link_due_at <= now() and c.can_invite) or (d.count_due_at <= now() and (c.can_invite or c.can_restrict)))
         order by d.invite_link is not null limit most / 2 for no key update of d skip locked)
-        update telegram.channel_doors d
+        update telegram.channel_invite_links d
         set link_due_at = case when is_link then now() + interval '12 seconds' else link_due_at end,
             count_due_at = case when is_link then count_due_at else now() + interval '12 seconds' end
         from due where due.channel_id = d.channel_id
@@ -348,11 +348,11 @@ end $$;
 
 -- The same for the calls about a whole channel. A link whose response got lost stays unused: nobody knows it.
 create or replace function end_channel_call(channel uuid, method text, result jsonb, refusal text) returns void language sql as $$
-    update telegram.channel_doors set -- the planner may evaluate a cast of an argument although no row matches
+    update telegram.channel_invite_links set -- the planner may evaluate a cast of an argument although no row matches
         member_count = case when jsonb_typeof(result) = 'number' then result::integer else member_count end,
         count_due_at = now() + case when result is null and refusal is null then interval '5 seconds' else interval '1 hour' end
     where channel_id = channel and method = 'getChatMemberCount';
-    update telegram.channel_doors set link_checked_at = now(),
+    update telegram.channel_invite_links set link_checked_at = now(),
         invite_link = case when result ->> 'is_revoked' = 'true' or refusal !~* 'not.modified' then null
             else coalesce(result ->> 'invite_link', invite_link) end,
         link_due_at = now() + case when result ->> 'is_revoked' = 'false' or refusal ~* 'not.modified' then interval '10 minutes'
@@ -361,10 +361,10 @@ create or replace function end_channel_call(channel uuid, method text, result js
     where channel_id = channel and method <> 'getChatMemberCount';
 $$;
 
-create or replace view v_goods_standings as
+create or replace view v_goods_ownership as
     select user_id, channel_id as item_id, false as is_had,
         'This channel is included in your course. You can join it from your library without paying.' as note
-    from channel_holders where why = 'course'
+    from channel_entitlements where why = 'course'
     union all
     select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_had,
         'An administrator has banned you from this channel. You cannot join until the school lifts the ban.' as note

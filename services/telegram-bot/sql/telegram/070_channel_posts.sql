@@ -18,13 +18,13 @@ language sql stable as $$
         greatest(p.due_at, case when p.state <> 'sending' then greatest(pace.closed_until,
             pace.calls[cardinality(pace.calls)] + interval '1 second' / nullif(per_second, 0),
             pace.calls[cardinality(pace.calls) - per_minute + 1] + interval '60.5 seconds') end)
-    from channel_posts p left join post_paces pace using (channel_id) where p.due_at is not null
+    from channel_posts p left join post_rate_limits pace using (channel_id) where p.due_at is not null
 $$;
 
 -- A sendMessage that Telegram has not carried out does not count against the channel's limits.
 create or replace function release_send_quota(p channel_posts, pause interval) returns void language sql as $$
     update channel_posts set state = 'waiting', due_at = now() + pause where placement_id = p.placement_id;
-    update post_paces set calls = array_remove(calls, p.sent_at) where channel_id = p.channel_id;
+    update post_rate_limits set calls = array_remove(calls, p.sent_at) where channel_id = p.channel_id;
 $$;
 
 -- The next message id at which a post without a response may be; 0: the post is not in the chat; null: unknown. Ids of
@@ -109,7 +109,7 @@ begin
         where placement_id = id;
     end if;
     if next_id is null and c.channel_id is not null then
-        insert into post_paces as pace (channel_id, calls) values (c.channel_id, array[now()]) on conflict (channel_id)
+        insert into post_rate_limits as pace (channel_id, calls) values (c.channel_id, array[now()]) on conflict (channel_id)
         do update set calls = array(select t from unnest(pace.calls) t where t > now() - interval '61 seconds') || now();
     end if;
 end $$;
@@ -144,7 +144,7 @@ begin
             perform release_send_quota(p, delay);
         end if;
         if pause is not null and p.method <> 'forwardMessage' then
-            update post_paces set closed_until = greatest(closed_until, now() + pause) where channel_id = p.channel_id;
+            update post_rate_limits set closed_until = greatest(closed_until, now() + pause) where channel_id = p.channel_id;
         end if;
     elsif p.method = 'forwardMessage' and result in ('other', 'absent') then
         update channel_posts set due_at = now(), searched_id = searched_id + 1, others = others + (result = 'other')::integer,

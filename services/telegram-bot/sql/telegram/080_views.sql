@@ -1,7 +1,7 @@
 -- The bot's problems and personal data, from all topics.
 
 -- An unknown outcome is settled after 15 minutes at the latest, unless the list of transactions can't be read.
-create or replace view v_faults as
+create or replace view v_problems as
     select 'letters' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
            max(problem) as detail, null as reasons
     from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
@@ -12,9 +12,9 @@ create or replace view v_faults as
     select 'gifts_unknown', null, null, min(asked_at), count(*), null, null, null
     from gift_calls where state = 'unknown' and asked_at < now() - interval '20 minutes' having count(*) > 0
     union all
-    select kind, course_id::text, null, since, n, people::text, detail, null from channel_faults
+    select kind, course_id::text, null, since, n, people::text, detail, null from channel_problems
     union all
-    select kind, course_id::text, null, since, n, null, title, null from member_faults;
+    select kind, course_id::text, null, since, n, null, title, null from member_problems;
 
 create or replace view v_personal_data as
     select user_id, jsonb_build_object('letter', subject, 'course_id', course_id, 'written_at', started_at,
@@ -34,5 +34,5 @@ create or replace view v_home_items as
         then 'channel_invite' else 'channel' end as kind,
         c.course_id, c.title, '/channels' as path, null::timestamptz as since, h.until,
         null::text as time_zone, false as is_at_venue
-    from channel_holders h join channels c using (channel_id)
+    from channel_entitlements h join channels c using (channel_id)
     where coalesce(h.until > now(), true);

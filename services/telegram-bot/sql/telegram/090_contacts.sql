@@ -15,7 +15,7 @@ create or replace view v_contact_activity as
         from channel_members m join channels c using (channel_id) where c.course_id is not null
         union all select h.user_id, 'channel', array[c.course_id], c.title, 'not in the channel' as note,
             '/admin/channels/' || channel_id || '/members', null
-        from channel_holders h join channels c using (channel_id)
+        from channel_entitlements h join channels c using (channel_id)
         where h.why = 'product' and c.course_id is not null
             and not exists (select from channel_members m where m.user_id = h.user_id and m.channel_id = h.channel_id)
         union all select r.user_id, 'message', coalesce(b.courses, array[b.course_id]), r.subject,

@@ -139,13 +139,13 @@ create index users_by_waiting_stepik_id on users (waiting_stepik_id) where waiti
 create index users_by_joined_to on users (joined_to) where joined_to is not null;
 
 -- Lists for a day the chats that telegram-bot must erase, since the account no longer has the Telegram ID.
-create table left_chats (
+create table unlinked_chats (
     telegram_id bigint primary key,
     left_at timestamptz not null default now()
 );
 
 -- Everybody can permanently block an author's unsolicited messages.
-create table refused_senders (
+create table blocked_senders (
     user_id uuid not null references users on delete cascade,
     sender text not null, -- 'user/<id>' of an author, or 'course/<id>'
     refused_at timestamptz not null default now(),

@@ -162,7 +162,7 @@ create index telegram_codes_by_user on telegram_codes (user_id);
 create index telegram_codes_by_age on telegram_codes (expires_at);
 
 -- A Stepik identity verified in a browser that is not signed in yet. It is linked at the next sign-in in that browser.
-create table stepik_proofs (
+create table pending_stepik_links (
     cookie_hash bytea primary key, -- SHA-256 of what only that browser has
     stepik_user_id bigint not null,
     first_name text not null,
@@ -171,9 +171,9 @@ create table stepik_proofs (
     courses bigint[] not null, -- connected here, where Stepik says that they learn
     next text not null,
     expires_at timestamptz not null,
-    constraint stepik_proofs_cookie_hash_size check (octet_length(cookie_hash) = 32)
+    constraint pending_stepik_links_cookie_hash_size check (octet_length(cookie_hash) = 32)
 );
-create index stepik_proofs_by_age on stepik_proofs (expires_at);
+create index pending_stepik_links_by_age on pending_stepik_links (expires_at);
 
 -- The tokens from a person's last sign-in with Stepik, with which stepik-sync reads courses without a gradebook. They
 -- count only while an account has verified this Stepik ID.
@@ -188,7 +188,7 @@ create table stepik_connections (
 
 -- Changes of sign-in methods of which the person has not been notified yet: one row a person, and what follows soon
 -- joins it.
-create table way_in_notices (
+create table security_alerts (
     notice_id uuid primary key,
     user_id uuid not null references users on delete cascade,
     email text, -- the address before the change; null: not reachable by email
@@ -199,9 +199,9 @@ create table way_in_notices (
     told_at timestamptz,
     by_telegram boolean not null default false -- sent by the bot
 );
-create unique index way_in_notices_waiting on way_in_notices (user_id) where told_at is null;
-create index way_in_notices_by_user on way_in_notices (user_id, told_at);
-create index way_in_notices_by_age on way_in_notices (told_at);
+create unique index security_alerts_waiting on security_alerts (user_id) where told_at is null;
+create index security_alerts_by_user on security_alerts (user_id, told_at);
+create index security_alerts_by_age on security_alerts (told_at);
 
 -- Required of admins and optional for others, so that a stolen password, mailbox or Telegram account is not enough.
 create table second_factors (
@@ -221,7 +221,7 @@ create table recovery_codes (
 );
 
 -- The accounts that the bot has offered to a Telegram user, pending confirmation.
-create table telegram_questions (
+create table telegram_link_confirmations (
     telegram_id bigint primary key,
     question_id uuid not null,
     token_hash bytea, -- of the link that was opened; null: a phone number was shared

@@ -14,7 +14,7 @@ create table play_links (
     expires_at timestamptz not null,
     used_at timestamptz,
     look_request uuid, -- its player did not start: the request to find out why
-    -- The seconds already added to `watching`; a player reports its total since it started.
+    -- The seconds already added to `playback_positions`; a player reports its total since it started.
     played integer not null default 0,
     constraint play_links_id_hash_size check (octet_length(id_hash) = 32)
 );
@@ -24,7 +24,7 @@ create index play_links_by_user on play_links (user_id);
 create index play_links_by_expiry on play_links (expires_at);
 
 -- Who has played a lesson's video. Play links live for an hour, and the audit log knows only who asked.
-create table watched (
+create table lesson_views (
     course_id bigint not null,
     lesson_id bigint not null,
     user_id uuid not null references users on delete cascade,
@@ -37,18 +37,18 @@ create table watched (
     plays_of_joined integer not null default 0,
     primary key (course_id, lesson_id, user_id)
 );
-create index watched_by_user on watched (user_id);
+create index lesson_views_by_user on lesson_views (user_id);
 
 -- Students with an open page, whose results stepik-sync reads more often. Unlogged, because each gateway rewrites its
 -- row every few seconds.
-create unlogged table lookers (
+create unlogged table online_students (
     gateway text primary key,
     stepik_user_ids bigint[] not null,
     until timestamptz not null -- expires, because a killed gateway cannot clean up
 );
 
 -- Playback resumes where the student stopped, on any device.
-create table watching (
+create table playback_positions (
     user_id uuid not null references users on delete cascade,
     course_id bigint not null,
     lesson_id bigint not null,
@@ -60,4 +60,4 @@ create table watching (
     last_at timestamptz not null default now(),
     primary key (user_id, course_id, lesson_id, part)
 );
-create index watching_by_lesson on watching (course_id, lesson_id);
+create index playback_positions_by_lesson on playback_positions (course_id, lesson_id);

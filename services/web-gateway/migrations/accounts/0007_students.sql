@@ -53,13 +53,13 @@ create table import_rows (
 create index import_rows_waiting on import_rows (import_id, line) where outcome in ('new', 'fills');
 
 -- The outcome of the latest Stepik match for an account.
-create table stepik_finds (
+create table stepik_matches (
     user_id uuid primary key references users on delete cascade,
     course_id bigint not null, -- whose students were searched
     stepik_user_id bigint not null,
     outcome text not null,
     found_at timestamptz not null default now(),
-    constraint stepik_finds_outcome_known check (outcome in
+    constraint stepik_matches_outcome_known check (outcome in
         ('linked',
         'somebody_elses', -- another account is linked to this Stepik ID
         'others_student', -- the account's creator may not link a student of another author's course
@@ -67,7 +67,7 @@ create table stepik_finds (
 );
 
 -- Who is stuck, absent or without an account. That is too slow for a page, so the gateway computes it every minute.
-create table people_in_need (
+create table at_risk_students (
     need text not null check (need in ('stuck', 'away', 'no_account')),
     course_id bigint not null,
     stepik_user_id bigint not null,
@@ -76,13 +76,13 @@ create table people_in_need (
 );
 
 -- One student's access expiry to a course. The reason is in the audit log.
-create table student_ends (
+create table student_expiries (
     user_id uuid not null references users on delete cascade,
     course_id bigint not null,
     access_until timestamptz not null,
     primary key (user_id, course_id)
 );
-create index on student_ends (access_until);
+create index on student_expiries (access_until);
 
 -- A calendar app reads from a secret URL, without a session.
 create table calendar_links (
@@ -92,12 +92,12 @@ create table calendar_links (
 );
 
 -- Rows store no address: it is read from the account or the guest at sending time.
-create table invitation_letters (
+create table invitation_emails (
     invited_id uuid primary key, -- an imported account, or a guest
     import_id uuid, -- null: a guest
     host_id uuid not null, -- who asked for the email
     course_id bigint, -- null: the host has no course, or several
-    senders text[] not null, -- as in refused_senders
+    senders text[] not null, -- as in blocked_senders
     asked_at timestamptz not null default now(),
     -- Also set if the email was held back, so that its host does not learn who has blocked them.
     sent_at timestamptz,
@@ -105,7 +105,7 @@ create table invitation_letters (
     token uuid not null unique default gen_random_uuid(), -- in the link that blocks; it opens nothing else
     is_refused boolean not null default false
 );
-create index invitation_letters_waiting on invitation_letters (host_id) where sent_at is null;
-create index invitation_letters_by_time on invitation_letters (sent_at);
-create index invitation_letters_by_address on invitation_letters (address_hmac);
-create index invitation_letters_by_import on invitation_letters (import_id);
+create index invitation_emails_waiting on invitation_emails (host_id) where sent_at is null;
+create index invitation_emails_by_time on invitation_emails (sent_at);
+create index invitation_emails_by_address on invitation_emails (address_hmac);
+create index invitation_emails_by_import on invitation_emails (import_id);

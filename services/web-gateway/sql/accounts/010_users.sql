@@ -112,23 +112,23 @@ create or replace view v_students as
 
 -- Published: the Stepik IDs that count in these courses only. All others count everywhere. A Stepik ID that an author
 -- entered is no proof. It counts only in that author's courses, until Stepik or an admin confirms it.
-create or replace view v_stepik_notes as
+create or replace view v_unverified_stepik_ids as
     select id as user_id, stepik_user_id, stepik_courses as courses
     from users where stepik_courses is not null and stepik_user_id is not null and deleted_at is null;
 
 -- Published for limits per person. A mailbox ID is a hash of an address, so erase its copies with the account.
 create or replace view v_mailboxes as select id as user_id, mailbox_id from users;
 
-create or replace view v_left_chats as select telegram_id, left_at from left_chats;
+create or replace view v_unlinked_chats as select telegram_id, left_at from unlinked_chats;
 
 -- Lets other slices follow a merge of accounts even if its event is late or lost.
-create or replace view v_joined_accounts as select id as user_id, joined_to from users where joined_to is not null;
+create or replace view v_merged_accounts as select id as user_id, joined_to from users where joined_to is not null;
 
 -- Deleted and merged accounts, for every slice (libs/runtime).
-create or replace view v_ended_accounts as
+create or replace view v_closed_accounts as
     select id as user_id, joined_to, deleted_at as ended_at from users where deleted_at is not null;
 
-create or replace view v_refused_senders as select user_id, sender from refused_senders;
+create or replace view v_blocked_senders as select user_id, sender from blocked_senders;
 
 -- What telegram-bot needs for broadcasts.
 create or replace view v_readers as

@@ -33,9 +33,9 @@ $$;
 create or replace trigger notify_ended after delete on sessions
     for each row when (old.expires_at > now()) execute function notify_session_ended();
 
-create or replace view v_way_in_notices as
+create or replace view v_security_alerts as
     select notice_id, user_id, telegram_id, language, changes, told_at
-    from way_in_notices where by_telegram and told_at > now() - interval '1 day';
+    from security_alerts where by_telegram and told_at > now() - interval '1 day';
 
 -- Staff whose commands the bot does not carry out now.
 create or replace view v_locked_staff as

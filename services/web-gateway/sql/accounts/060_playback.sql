@@ -1,12 +1,12 @@
 -- Views and functions over the tables of migrations/accounts/0006_playback.sql.
 
-create or replace view v_lookers as
-    select distinct unnest(stepik_user_ids) as stepik_user_id from lookers where until > now();
+create or replace view v_online_students as
+    select distinct unnest(stepik_user_ids) as stepik_user_id from online_students where until > now();
 
 -- boomstream-grant removes a student's previous code once they have watched with the new one.
-create or replace view v_watched as select user_id, course_id, lesson_id, last_at from watched;
+create or replace view v_lesson_views as select user_id, course_id, lesson_id, last_at from lesson_views;
 
-create or replace view v_watching as
-    select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end from watching;
+create or replace view v_playback_positions as
+    select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end from playback_positions;
 
-create or replace view v_joined_plays as select user_id, course_id, lesson_id, plays_of_stayed, plays_of_joined from watched;
+create or replace view v_merged_plays as select user_id, course_id, lesson_id, plays_of_stayed, plays_of_joined from lesson_views;

@@ -59,7 +59,7 @@ language sql stable as $$
             and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
         or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses) and g.entitled_by is null)
-        or exists (select from accounts.watched w where w.user_id = u.id and w.course_id = any (courses))
+        or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
         or (u.created_by = creator and accounts.creator_has_access(u))) $$;
 
 -- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
@@ -119,7 +119,7 @@ language sql stable as $$
 
 -- Passes that no first sweep found. The index feed_passes has the same condition.
 create or replace view fresh_passes as
-    select event_id, stepik_user_id, course_id, lesson_id, recorded_at from feed
+    select event_id, stepik_user_id, course_id, lesson_id, recorded_at from event_log
     where type = 'lesson_passed' and event->'data'->>'backfill' = 'false';
 
 -- An import with the numbers of its rows, and of the accounts that the importer has made for them.
@@ -151,7 +151,7 @@ end $$;
 
 -- Sessions in which only `courses` may be bought, because their author has access to the account: the author's code or
 -- link began the session, or the author made the account and nobody has chosen a sign-in method since.
-create or replace view v_lent_sessions as
+create or replace view v_delegated_sessions as
     select s.session_id, array(select r.course_id from user_roles r
             where 'user/' || r.user_id = coalesce(s.lent_by, u.created_by) and r.role = 'author'
         union select m.course_id from v_team_members m
@@ -169,11 +169,11 @@ create or replace function sign_in_link_courses(actor text) returns bigint[] lan
         union select course_id from accounts.v_team_members
         where 'user/' || user_id = actor and 'sign_in_links' = any (rights)) $$;
 
-create or replace view v_people_in_need as select need, course_id, stepik_user_id from people_in_need;
+create or replace view v_at_risk_students as select need, course_id, stepik_user_id from at_risk_students;
 
-create or replace view v_student_ends as select user_id, course_id, access_until from student_ends;
+create or replace view v_student_expiries as select user_id, course_id, access_until from student_expiries;
 
-create or replace view v_invitation_letters as select invited_id, sent_at from invitation_letters;
+create or replace view v_invitation_emails as select invited_id, sent_at from invitation_emails;
 
 -- Whether only a Stepik ID entered by an author ties the account's owner to that author's courses. The owner confirms
 -- the ID by verifying it, by buying there, or by watching there after the first proof: before the proof the author
@@ -185,7 +185,7 @@ begin
         or (u.google_sub is null and coalesce(u.email_proved_at, u.telegram_proved_at) is null) then
         return false;
     end if;
-    return not exists (select from accounts.watched w where w.user_id = u.id and w.course_id = any (u.stepik_courses)
+    return not exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (u.stepik_courses)
             and w.last_at > coalesce(least(u.email_proved_at, u.email_closed_at, u.telegram_proved_at), '-infinity'))
         and not exists (select from accounts.v_personal_data d where d.user_id = u.id and d.courses && u.stepik_courses);
 end $$;

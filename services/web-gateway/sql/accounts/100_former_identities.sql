@@ -61,9 +61,9 @@ create or replace view v_same_person as select u.id as user_id, other_id from us
 -- Only staff can write to strangers, so a blocked sender's next account is blocked when it gets a role.
 create or replace function inherit_sender_blocks() returns trigger language plpgsql as $$
 begin
-    insert into accounts.refused_senders (user_id, sender, refused_at)
+    insert into accounts.blocked_senders (user_id, sender, refused_at)
     select r.user_id, 'user/' || new.user_id, r.refused_at
-    from accounts.v_same_person p join accounts.refused_senders r on r.sender = 'user/' || p.other_id
+    from accounts.v_same_person p join accounts.blocked_senders r on r.sender = 'user/' || p.other_id
     where p.user_id = new.user_id on conflict do nothing;
     return null;
 end $$;
@@ -80,8 +80,8 @@ language sql stable as $$
     where d.user_id = person and d.reason = 'closed_by_hand' and u.deleted_at is null -- erasure closes every lesson
         and d.closed_by is distinct from 'user/' || person
     union all
-    select e.course_id, null, e.access_until from accounts.student_ends e where e.user_id = person
-        and not exists (select from catalog.v_access_ends c where c.course_id = e.course_id and c.access_until <= e.access_until)
+    select e.course_id, null, e.access_until from accounts.student_expiries e where e.user_id = person
+        and not exists (select from catalog.v_access_expiries c where c.course_id = e.course_id and c.access_until <= e.access_until)
     union all
     select course_id, lesson_id, access_until from accounts.retained_restrictions where user_id = person
 $$;

@@ -33,18 +33,18 @@ create or replace trigger bump_version after insert or update or delete on acces
     for each row execute function bump_map_version();
 
 -- For readers that must not see the keys in v_courses.
-create or replace view v_course_heads as
+create or replace view v_course_titles as
     select course_id, title, state, default_subscription, map_version, contact from courses;
 
-create or replace view v_access_ends as
+create or replace view v_access_expiries as
     select course_id, access_until from courses where access_until is not null;
 
 -- All readers of problems agree on which courses count (libs/faults). A paused course has no problems.
-create or replace view v_open_faults as
+create or replace view v_open_problems as
     select f.slice, f.kind, f.course_id, coalesce(nullif(c.title, ''), c.course_id::text, '') as course_title, f.user_id, f.since,
            coalesce(f.n, 0) as n, coalesce(f.people, 0) as people, coalesce(f.detail, '') as detail,
            coalesce(f.reasons, '[]') as reasons
-    from accounts.v_faults f left join courses c using (course_id)
+    from accounts.v_problems f left join courses c using (course_id)
     where f.course_id is null or c.state = 'connected';
 
 -- The subscriptions that a course names now, with what its students get through them.
@@ -56,14 +56,14 @@ create or replace view used_subscriptions as
     where m.videos > 0 or s.subscription_code in (c.default_subscription, c.free_subscription);
 
 -- The visitors' code is public. So it never goes into a group, nor into a subscription that students use.
-create or replace view v_free_lesson_wishes as
+create or replace view v_free_lesson_requests as
     select f.course_id, f.lesson_id, f.asked_at, s.subscription_code
     from free_lessons f join courses c using (course_id)
     join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_subscription
     where s.kind = 'single' and s.videos = 0;
 
 -- All problems of web-gateway (libs/faults). Boomstream has a minute to report the type of a subscription.
-create or replace view v_faults as
+create or replace view v_problems as
     select 'subscription_type' as kind, s.course_id, null::uuid as user_id, s.set_at as since, null::bigint as n,
            null::bigint as people, s.subscription_code as detail, null::jsonb as reasons
     from used_subscriptions s join courses c using (course_id)

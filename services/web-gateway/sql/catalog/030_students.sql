@@ -10,7 +10,7 @@ create or replace view accounts.v_user_enrolments as
     join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
     left join courses c on c.course_id = e.course_id
-    left join accounts.student_ends own on own.user_id = u.id and own.course_id = e.course_id
+    left join accounts.student_expiries own on own.user_id = u.id and own.course_id = e.course_id
     left join (select course_id, min(since) as since from access.v_reserved_courses group by course_id) r
         on r.course_id = e.course_id
     cross join lateral (select coalesce(e.date_joined, e.first_seen_at) as since,
@@ -32,7 +32,7 @@ create or replace view accounts.v_course_students as
         exists (select from accounts.v_buyers b where b.user_id = t.user_id and b.course_id = t.course_id offset 0)
             or exists (select from accounts.v_acceptances a where a.user_id = t.user_id and a.course_id = t.course_id
                 and a.accepted_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at) offset 0)
-            or exists (select from accounts.watched w where w.user_id = t.user_id and w.course_id = t.course_id
+            or exists (select from accounts.lesson_views w where w.user_id = t.user_id and w.course_id = t.course_id
                 and w.last_at > least(u.email_proved_at, u.telegram_proved_at, u.stepik_proved_at))
     from access.v_entitlements t join accounts.users u on u.id = t.user_id and u.deleted_at is null
     left join courses c on c.course_id = t.course_id
@@ -53,12 +53,12 @@ end $$;
 
 -- The courses of blocked senders, unless the person has chosen them. Their gifts stay out of "Now and next".
 create or replace view accounts.v_unwanted_courses as
-    select r.user_id, c.course_id from accounts.refused_senders r, accounts.unwanted_courses(r.user_id, r.sender) c (course_id);
+    select r.user_id, c.course_id from accounts.blocked_senders r, accounts.unwanted_courses(r.user_id, r.sender) c (course_id);
 
 -- The lessons of which a person has watched every video to the end.
 create or replace view accounts.v_watched_lessons as
     select w.user_id, w.course_id, w.lesson_id, max(w.ended_at) as watched_at
-    from accounts.watching w join lesson_media using (course_id, lesson_id, part) where w.ended_at is not null
+    from accounts.playback_positions w join lesson_media using (course_id, lesson_id, part) where w.ended_at is not null
     group by w.user_id, w.course_id, w.lesson_id
     having count(*) = (select count(*) from lesson_media m where m.course_id = w.course_id and m.lesson_id = w.lesson_id);
 

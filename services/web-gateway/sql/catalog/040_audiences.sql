@@ -6,7 +6,7 @@
 create or replace view accounts.personal_access_ends as
     select e.kind, e.cause, e.user_id, e.course_id, e.until
     from (select 'student' as kind, '' as cause, user_id, course_id, null::bigint as lesson_id, access_until as until
-            from accounts.student_ends
+            from accounts.student_expiries
         union all select 'entitlement', coalesce(cause, ''), user_id, course_id, lesson_id, until
             from access.v_entitlements where source is distinct from 'canary'
                 and not exists (select from accounts.v_renewing_orders where order_id::text = source)) e
@@ -91,11 +91,11 @@ begin
         return query select user_id, course_id from accounts.current_enrolments where course_id = any (in_courses);
     when 'stuck' then
         return query select user_id, course_id from accounts.current_enrolments
-            join accounts.people_in_need using (course_id, stepik_user_id)
+            join accounts.at_risk_students using (course_id, stepik_user_id)
             where course_id = any (in_courses) and need = 'stuck';
     when 'away' then
         return query select user_id, course_id from accounts.current_enrolments e
-            join accounts.people_in_need using (course_id, stepik_user_id)
+            join accounts.at_risk_students using (course_id, stepik_user_id)
             where course_id = any (in_courses) and need = 'away' and not exists (select from accounts.v_user_enrolments o
                 where o.course_id = any (in_courses) and o.stepik_user_id = e.stepik_user_id and o.left_at is null
                     and not o.is_teacher and o.last_viewed >= now() - interval '14 days');

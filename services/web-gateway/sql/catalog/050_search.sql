@@ -7,4 +7,4 @@ create or replace view v_search_results as
         null as currency, null::bigint as amount,
         null::uuid as match_user, null::uuid as match_id, course_id::text as match_code,
         accounts.search_key(title) as match_key
-    from v_course_heads;
+    from v_course_titles;

@@ -16,28 +16,28 @@ constexpr db::statement select_blocked{"accounts.sender_of_token", R"(
         from unnest(t.senders) sender join accounts.users u
           on u.id = substring(sender from '^user/([0-9a-f-]{36})$')::uuid and u.deleted_at is null) as people
     from (select n.senders, false as is_of_letter,
-        n.senders <@ array(select sender from accounts.refused_senders r where r.user_id = n.user_id) as is_refused
-      from telegram.v_unasked_notices n join accounts.users u on u.id = n.user_id
+        n.senders <@ array(select sender from accounts.blocked_senders r where r.user_id = n.user_id) as is_refused
+      from telegram.v_unsolicited_notifications n join accounts.users u on u.id = n.user_id
       where n.token = $1 and u.deleted_at is null
-      union all select senders, true, is_refused from accounts.invitation_letters where token = $1) t)"};
+      union all select senders, true, is_refused from accounts.invitation_emails where token = $1) t)"};
 
 constexpr db::statement block_by_email{
-    "accounts.block_by_email", "update accounts.invitation_letters set is_refused = true where token = $1"};
+    "accounts.block_by_email", "update accounts.invitation_emails set is_refused = true where token = $1"};
 
 constexpr db::statement insert_blocked{"accounts.insert_blocked", R"(
-    insert into accounts.refused_senders (user_id, sender)
-    select n.user_id, unnest(n.senders) from telegram.v_unasked_notices n join accounts.users u on u.id = n.user_id
+    insert into accounts.blocked_senders (user_id, sender)
+    select n.user_id, unnest(n.senders) from telegram.v_unsolicited_notifications n join accounts.users u on u.id = n.user_id
     where n.token = $1 and u.deleted_at is null on conflict do nothing)"};
 
 constexpr db::statement select_blocked_courses{"accounts.select_blocked_courses", R"(
-    select r.sender, coalesce(nullif(c.title, ''), substr(r.sender, 8)) as title from accounts.refused_senders r
+    select r.sender, coalesce(nullif(c.title, ''), substr(r.sender, 8)) as title from accounts.blocked_senders r
     left join catalog.courses c on 'course/' || c.course_id = r.sender
     where r.user_id = $1 and r.sender like 'course/%' order by 2, 1)"};
 
 // An author belongs to a course by having the role now, or by having been blocked together with the course.
 constexpr db::statement delete_blocked{"accounts.allow_sender", R"(
-    delete from accounts.refused_senders r where r.user_id = $1 and (r.sender = $2 or r.sender like 'user/%' and not exists (
-      select from accounts.refused_senders c where c.user_id = $1 and c.sender like 'course/%' and c.sender <> $2
+    delete from accounts.blocked_senders r where r.user_id = $1 and (r.sender = $2 or r.sender like 'user/%' and not exists (
+      select from accounts.blocked_senders c where c.user_id = $1 and c.sender like 'course/%' and c.sender <> $2
         and (c.refused_at = r.refused_at or exists (select from accounts.user_roles a
           where a.role = 'author' and 'course/' || a.course_id = c.sender and 'user/' || a.user_id = r.sender)))))"};
 

@@ -1,4 +1,4 @@
-// accounts.refused_senders: authors and courses whose invitations and gifts a person has blocked. telegram-bot reads
+// accounts.blocked_senders: authors and courses whose invitations and gifts a person has blocked. telegram-bot reads
 // the table before it sends such a notification, and puts the token into that notification.
 #pragma once
 

@@ -30,7 +30,7 @@ constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     with inherited as (select r.* from accounts.former_identities f, accounts.restrictions_of(f.user_id) r
       where f.user_id = any ($2::uuid[]) and f.inherited_by = $1::uuid and (f.courses is null or r.course_id = any (f.courses))
         and r.course_id in (select course_id from catalog.courses)),
-    expiries as (insert into accounts.student_ends (user_id, course_id, access_until)
+    expiries as (insert into accounts.student_expiries (user_id, course_id, access_until)
       select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id
       on conflict do nothing)
     select course_id, lesson_id from inherited where lesson_id is not null

@@ -80,17 +80,17 @@ constexpr db::statement move_password{
     "accounts.move_password", "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"};
 
 constexpr db::statement record_own_plays{"accounts.record_own_plays",
-    "update accounts.watched set plays_of_stayed = plays, plays_of_joined = 0 where user_id = $1"};
+    "update accounts.lesson_views set plays_of_stayed = plays, plays_of_joined = 0 where user_id = $1"};
 
 constexpr db::statement move_watched{"accounts.move_watched", R"(
-    insert into accounts.watched as w (course_id, lesson_id, user_id, first_at, last_at, plays, plays_of_joined)
-    select course_id, lesson_id, $1, first_at, last_at, plays, plays from accounts.watched where user_id = $2
+    insert into accounts.lesson_views as w (course_id, lesson_id, user_id, first_at, last_at, plays, plays_of_joined)
+    select course_id, lesson_id, $1, first_at, last_at, plays, plays from accounts.lesson_views where user_id = $2
     on conflict (course_id, lesson_id, user_id) do update set first_at = least(w.first_at, excluded.first_at),
       last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays, plays_of_joined = excluded.plays)"};
 
 constexpr db::statement move_watching{"accounts.move_watching", R"(
-    insert into accounts.watching as w (user_id, course_id, lesson_id, part, position, played, ended_at, first_at, last_at)
-    select $1, course_id, lesson_id, part, position, played, ended_at, first_at, last_at from accounts.watching
+    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played, ended_at, first_at, last_at)
+    select $1, course_id, lesson_id, part, position, played, ended_at, first_at, last_at from accounts.playback_positions
     where user_id = $2
     on conflict (user_id, course_id, lesson_id, part) do update set played = w.played + excluded.played,
       position = case when excluded.last_at > w.last_at then excluded.position else w.position end,
@@ -104,16 +104,16 @@ constexpr db::statement move_offers_choice{"accounts.move_offers_choice", R"(
       and l.offers_decided_at > coalesce(s.offers_decided_at, '-infinity'))"};
 
 constexpr db::statement move_blocked_senders{"accounts.move_blocked_senders", R"(
-    insert into accounts.refused_senders (user_id, sender, refused_at)
-    select $1, sender, refused_at from accounts.refused_senders where user_id = $2 on conflict do nothing)"};
+    insert into accounts.blocked_senders (user_id, sender, refused_at)
+    select $1, sender, refused_at from accounts.blocked_senders where user_id = $2 on conflict do nothing)"};
 
 constexpr db::statement move_contact_notes{
     "accounts.move_contact_notes", "update accounts.contact_notes set user_id = $1 where user_id = $2"};
 
 // Merging is no way around an access expiry. Of two ends the later one counts.
-constexpr db::statement move_student_expiries{"accounts.move_student_ends", R"(
-    insert into accounts.student_ends as e (user_id, course_id, access_until)
-    select $1, course_id, access_until from accounts.student_ends where user_id = $2
+constexpr db::statement move_student_expiries{"accounts.move_student_expiries", R"(
+    insert into accounts.student_expiries as e (user_id, course_id, access_until)
+    select $1, course_id, access_until from accounts.student_expiries where user_id = $2
     on conflict (user_id, course_id) do update set access_until = greatest(e.access_until, excluded.access_until))"};
 
 struct account_credentials

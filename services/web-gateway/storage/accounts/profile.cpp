@@ -99,9 +99,9 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           'told', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notices n
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
-          from accounts.refused_senders where user_id = $1 and sender like 'course/%'),
+          from accounts.blocked_senders where user_id = $1 and sender like 'course/%'),
           'calendar_link_made_at', (select created_at from accounts.calendar_links where user_id = $1),
-          'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_ends e
+          'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_expiries e
           where e.user_id = $1),
           'questions', (select coalesce(jsonb_agg(jsonb_build_object('question_id', question_id, 'course_id', q.course_id,
                   'lesson_id', q.lesson_id, 'homework_number', q.homework_number,
@@ -109,10 +109,10 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           from accounts.questions q join accounts.question_messages m using (question_id) where q.user_id = $1),
           'staff_notes', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'text', text,
                   'written_at', written_at) order by written_at), '[]') from accounts.contact_notes where user_id = $1
-            and not exists (select from accounts.v_lent_sessions where session_id = $4)),
-          'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
+            and not exists (select from accounts.v_delegated_sessions where session_id = $4)),
+          'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.lesson_views w
           where w.user_id = $1),
-          'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watching w
+          'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.playback_positions w
           where w.user_id = $1),
           'requests', (select coalesce(jsonb_agg(jsonb_build_object('request_id', request_id, 'kind', kind,
                   'course_id', course_id, 'lesson_id', lesson_id, 'requested_at', requested_at)), '[]')
@@ -166,15 +166,15 @@ constexpr db::statement anonymize_import_rows{"accounts.empty_import_rows_of", R
 
 // Events hold reasons and messages to the student.
 constexpr db::statement delete_events{"accounts.delete_events_of",
-    "delete from accounts.feed where user_id = any"
+    "delete from accounts.event_log where user_id = any"
     " (array(select id from accounts.users where id = $1 or joined_to = $1))"}; // merged accounts, too
 
 constexpr db::statement record_left_chat{"accounts.record_left_chat", R"(
-    insert into accounts.left_chats (telegram_id) select telegram_id from accounts.users
+    insert into accounts.unlinked_chats (telegram_id) select telegram_id from accounts.users
     where id = $1 and telegram_proved_at is not null on conflict (telegram_id) do update set left_at = now())"};
 
-constexpr db::statement delete_left_chats{"accounts.purge_left_chats",
-    "delete from accounts.left_chats where telegram_id in (select telegram_id from accounts.left_chats"
+constexpr db::statement delete_unlinked_chats{"accounts.purge_unlinked_chats",
+    "delete from accounts.unlinked_chats where telegram_id in (select telegram_id from accounts.unlinked_chats"
     " where left_at < now() - interval '1 day' limit $1)"};
 
 constexpr db::statement delete_app_sign_ins{
@@ -190,25 +190,25 @@ constexpr db::statement delete_email_links{
     "accounts.delete_email_links_of", "delete from accounts.email_links where user_id = $1"};
 
 constexpr db::statement delete_stepik_matches{
-    "accounts.delete_stepik_finds_of", "delete from accounts.stepik_finds where user_id = $1"};
+    "accounts.delete_stepik_matches_of", "delete from accounts.stepik_matches where user_id = $1"};
 
 constexpr db::statement delete_emails{
     "accounts.delete_emails", "delete from accounts.mail_queue where user_id = $1"};
 
 constexpr db::statement delete_watched{
-    "accounts.delete_watched_of", "delete from accounts.watched where user_id = $1"};
+    "accounts.delete_watched_of", "delete from accounts.lesson_views where user_id = $1"};
 
 constexpr db::statement delete_blocked_senders{
-    "accounts.delete_blocked_senders", "delete from accounts.refused_senders where user_id = $1"};
+    "accounts.delete_blocked_senders", "delete from accounts.blocked_senders where user_id = $1"};
 
 constexpr db::statement delete_student_expiries{
-    "accounts.delete_student_ends_of", "delete from accounts.student_ends where user_id = $1"};
+    "accounts.delete_student_expiries_of", "delete from accounts.student_expiries where user_id = $1"};
 
 constexpr db::statement erase_contact_notes{
     "accounts.erase_contact_notes", "delete from accounts.contact_notes where user_id = $1"};
 
 constexpr db::statement delete_watching{
-    "accounts.delete_watching_of", "delete from accounts.watching where user_id = $1"};
+    "accounts.delete_watching_of", "delete from accounts.playback_positions where user_id = $1"};
 
 constexpr db::statement clear_reasons{"accounts.clear_reasons",
     "update accounts.requests set reason = '', for_student = null where user_id = $1"};
@@ -348,9 +348,9 @@ void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
     publish_account_linked(tx, by, user_id, std::nullopt); // makes every slice forget the person
 }
 
-int purge_left_chats(db::transaction& tx, int limit)
+int purge_unlinked_chats(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(delete_left_chats, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_unlinked_chats, limit).affected_rows());
 }
 
 bool contains_personal_data(db::transaction& tx, const base::uuid& user_id, const std::string& text)

@@ -75,7 +75,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
 // (boomstream-grant removes the buyer from Boomstream). If `by` has no reason, the owner is the one who deletes.
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id);
 
-// Deletes the rows of left_chats that the bot has processed by now; returns how many.
-int purge_left_chats(db::transaction& tx, int limit);
+// Deletes the rows of unlinked_chats that the bot has processed by now; returns how many.
+int purge_unlinked_chats(db::transaction& tx, int limit);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// accounts.way_in_notices: people are notified of every change to their sign-in methods, by email, or in Telegram if
+// accounts.security_alerts: people are notified of every change to their sign-in methods, by email, or in Telegram if
 // mail is not possible. The first notification goes out after a few seconds. Changes in the next ten minutes are
 // collected into one more notification, so nobody gets an email a minute and no change goes unreported.
 #pragma once

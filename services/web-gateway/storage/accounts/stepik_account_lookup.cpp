@@ -59,18 +59,18 @@ constexpr db::statement select_unread{"accounts.courses_without_student", R"(
         and e.stepik_user_id = $1 and e.left_at is null))"};
 
 constexpr db::statement insert_proof{"accounts.insert_proof", R"(
-    insert into accounts.stepik_proofs (cookie_hash, stepik_user_id, first_name, last_name, emails, courses,
+    insert into accounts.pending_stepik_links (cookie_hash, stepik_user_id, first_name, last_name, emails, courses,
         next, expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(mins => $8)))"};
 
 constexpr db::statement select_proof{"accounts.find_stepik_proof",
-    "select * from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now()"};
+    "select * from accounts.pending_stepik_links where cookie_hash = $1 and expires_at > now()"};
 constexpr db::statement consume_proof{"accounts.consume_proof",
-    "delete from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now() returning *"};
+    "delete from accounts.pending_stepik_links where cookie_hash = $1 and expires_at > now() returning *"};
 
-constexpr db::statement purge_proofs{"accounts.purge_stepik_proofs",
-    "delete from accounts.stepik_proofs where cookie_hash in"
-    " (select cookie_hash from accounts.stepik_proofs where expires_at < now() limit $1)"};
+constexpr db::statement purge_proofs{"accounts.purge_pending_stepik_links",
+    "delete from accounts.pending_stepik_links where cookie_hash in"
+    " (select cookie_hash from accounts.pending_stepik_links where expires_at < now() limit $1)"};
 
 std::vector<std::string> lowercase_emails(const stepik_account& who)
 {
@@ -272,7 +272,7 @@ void link_verified_stepik(db::transaction& tx, const actor& by, const base::uuid
         request_enrolment_syncs(tx, by, who, user_id);
 }
 
-int purge_stepik_proofs(db::transaction& tx, int limit)
+int purge_pending_stepik_links(db::transaction& tx, int limit)
 {
     return static_cast<int>(tx.exec(purge_proofs, limit).affected_rows());
 }

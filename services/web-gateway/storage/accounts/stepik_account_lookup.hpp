@@ -86,6 +86,6 @@ void link_verified_stepik(db::transaction& tx, const actor& by, const base::uuid
 // Whether a course here lists this Stepik ID among its students.
 bool is_enrolled_in_any_course(db::transaction& tx, std::int64_t stepik_user_id);
 
-int purge_stepik_proofs(db::transaction& tx, int limit);
+int purge_pending_stepik_links(db::transaction& tx, int limit);
 
 } // namespace coursegate::web_gateway

@@ -11,13 +11,13 @@ BOOST_DESCRIBE_STRUCT(link_candidate, (), (name, email, made_by, is_self_made))
 namespace {
 
 constexpr db::statement upsert_question{"accounts.upsert_question", R"(
-    insert into accounts.telegram_questions (telegram_id, question_id, token_hash, user_ids, expires_at)
+    insert into accounts.telegram_link_confirmations (telegram_id, question_id, token_hash, user_ids, expires_at)
     values ($1, $2, $3, $4, now() + make_interval(mins => $5)) on conflict (telegram_id) do update set
       question_id = excluded.question_id, token_hash = excluded.token_hash, user_ids = excluded.user_ids,
       expires_at = excluded.expires_at)"};
 
 constexpr db::statement delete_question{"accounts.delete_question", R"(
-    with taken as (delete from accounts.telegram_questions
+    with taken as (delete from accounts.telegram_link_confirmations
       where telegram_id = $1 and question_id = $2 and expires_at > now() returning token_hash, user_ids)
     select token_hash, id from taken, unnest(user_ids) with ordinality as named (id, nth) order by nth)"};
 
@@ -31,9 +31,9 @@ constexpr db::statement select_offered{"accounts.offered_accounts", R"(
     from unnest($1::uuid[]) with ordinality as named (id, nth) join accounts.users u using (id)
     left join accounts.users m on m.id = substring(u.created_by, '^user/([0-9a-f-]{36})$')::uuid order by nth)"};
 
-constexpr db::statement delete_old_questions{"accounts.purge_telegram_questions",
-    "delete from accounts.telegram_questions where telegram_id in"
-    " (select telegram_id from accounts.telegram_questions where expires_at < now() limit $1)"};
+constexpr db::statement delete_old_questions{"accounts.purge_telegram_link_confirmations",
+    "delete from accounts.telegram_link_confirmations where telegram_id in"
+    " (select telegram_id from accounts.telegram_link_confirmations where expires_at < now() limit $1)"};
 
 } // namespace
 

@@ -1,4 +1,4 @@
-// accounts.telegram_questions: before the bot links a Telegram account by a phone number or a link, it says
+// accounts.telegram_link_confirmations: before the bot links a Telegram account by a phone number or a link, it says
 // whose account that is and who made it, and asks. Somebody else has written the number or sent the link,
 // and may want the person inside an account of their own. A yes counts only for the accounts that were named.
 #pragma once

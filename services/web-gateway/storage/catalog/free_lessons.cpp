@@ -46,7 +46,7 @@ constexpr db::statement select_free_videos{"catalog.free_videos", R"(
     select c.title as course_title, coalesce(s.lesson_title, '') as lesson_title, m.title, m.part, m.boom_media, f.hash,
       v.poster_id, coalesce((select nullif(path, '') from access.v_reserved_courses r where r.course_id = $1
         order by since limit 1), '') as offer, coalesce(d.description, '') as description
-    from catalog.v_free_lesson_wishes w join access.v_free_lessons using (course_id, lesson_id)
+    from catalog.v_free_lesson_requests w join access.v_free_lessons using (course_id, lesson_id)
     join catalog.courses c using (course_id) join learning.v_structure s using (course_id, lesson_id)
     join catalog.lesson_media m using (course_id, lesson_id) join access.v_free_videos f using (course_id, lesson_id, boom_media)
     left join access.v_media v using (course_id, boom_media) left join catalog.lesson_descriptions d using (course_id, lesson_id)

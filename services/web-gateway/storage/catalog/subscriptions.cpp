@@ -22,7 +22,7 @@ constexpr db::statement select_subscription_status{"catalog.subscription_status"
       (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
         and lessons > 1) as exposed_videos,
       coalesce(m.students, 0) as former_buyers, coalesce(m.is_stopped, false) as move_stopped
-    from catalog.courses c left join access.v_group_moves m using (course_id) where c.course_id = $1)"};
+    from catalog.courses c left join access.v_group_migrations m using (course_id) where c.course_id = $1)"};
 
 constexpr db::statement assign_videos{"catalog.assign_videos", R"(
     with changed as (

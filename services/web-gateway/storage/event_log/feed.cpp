@@ -14,7 +14,7 @@ namespace {
 
 // Empty text and 0 stand for NULL in the arrays: none of these ids is ever 0.
 constexpr db::statement insert_feed{"accounts.append_feed", R"(
-    insert into accounts.feed (event_id, event, type, course_id, lesson_id, stepik_user_id, user_id)
+    insert into accounts.event_log (event_id, event, type, course_id, lesson_id, stepik_user_id, user_id)
     select event_id, event::jsonb, type, nullif(course_id, 0), nullif(lesson_id, 0),
       nullif(stepik_user_id, 0),
       nullif(user_id, '')::uuid
@@ -23,33 +23,33 @@ constexpr db::statement insert_feed{"accounts.append_feed", R"(
     order by nth on conflict (event_id) do nothing)"};
 
 constexpr db::statement select_feed{"accounts.read_feed", R"(
-    select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.feed
+    select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.event_log
     where (xid, seq) > ($1::xid8, $2::bigint) and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};
 
 constexpr db::statement select_feed_up_to{"accounts.read_feed_up_to", R"(
-    select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.feed
+    select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.event_log
     where (xid, seq) > ($1::xid8, $2::bigint) and (xid, seq) <= ($4::xid8, $5::bigint)
       and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};
 
 constexpr db::statement select_unsettled{"accounts.feed_is_unsettled",
-    "select exists (select 1 from accounts.feed where xid >= "
+    "select exists (select 1 from accounts.event_log where xid >= "
     "pg_snapshot_xmin(pg_current_snapshot())) as unsettled, $1::xid8 > pg_snapshot_xmin(pg_current_snapshot()) as is_ahead"};
 
 constexpr db::statement select_end{"accounts.feed_end", "select pg_current_snapshot()::text as snapshot"};
 
 constexpr db::statement select_since{"accounts.feed_since",
-    "select xid, seq - 1 as seq from accounts.feed where recorded_at >= $1 order by xid, seq limit 1"};
+    "select xid, seq - 1 as seq from accounts.event_log where recorded_at >= $1 order by xid, seq limit 1"};
 
 constexpr db::statement select_events_about{"accounts.events_about", R"(
-    select event_id, type, recorded_at from accounts.feed
+    select event_id, type, recorded_at from accounts.event_log
     where (stepik_user_id = $3::bigint or user_id = $4::uuid)
       and (course_id = $1 or course_id is null) and (lesson_id = $2 or lesson_id is null)
     order by seq desc limit $5)"};
 
 constexpr db::statement delete_old{"accounts.purge_feed",
-    "delete from accounts.feed where seq in (select seq from accounts.feed"
+    "delete from accounts.event_log where seq in (select seq from accounts.event_log"
     " where recorded_at < now() - interval '30 days' order by recorded_at limit $1)"};
 
 feed_position read_position(const pqxx::row& r)
@@ -57,7 +57,7 @@ feed_position read_position(const pqxx::row& r)
     feed_position out;
     const auto xid = db::get<std::string>(r, "xid");
     if (std::from_chars(xid.data(), xid.data() + xid.size(), out.xid).ec != std::errc())
-        throw std::logic_error("accounts.feed.xid is not a number");
+        throw std::logic_error("accounts.event_log.xid is not a number");
     out.seq = db::get<std::int64_t>(r, "seq");
     return out;
 }

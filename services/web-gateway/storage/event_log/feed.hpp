@@ -1,4 +1,4 @@
-// accounts.feed, the event log. It holds every domain event once. Readers go in the order (xid, seq), and
+// accounts.event_log, the event log. It holds every domain event once. Readers go in the order (xid, seq), and
 // only up to the oldest running transaction, so they never skip a transaction that commits late.
 #pragma once
 

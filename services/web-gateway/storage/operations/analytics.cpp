@@ -35,10 +35,10 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
         and not exists (select from others o where o.stepik_user_id = l.stepik_user_id)) as passed,
       coalesce(w.people, 0) as watched, coalesce(f.people, 0) as finished
     from learning.v_structure s
-    left join (select lesson_id, count(*)::int as people from accounts.watched a
+    left join (select lesson_id, count(*)::int as people from accounts.lesson_views a
       where course_id = $1 and not exists (select from others o where o.user_id = a.user_id)
       group by lesson_id) w on w.lesson_id = s.lesson_id
-    left join (select lesson_id, count(distinct user_id)::int as people from accounts.watching a
+    left join (select lesson_id, count(distinct user_id)::int as people from accounts.playback_positions a
       where course_id = $1 and ended_at is not null and not exists (select from others o where o.user_id = a.user_id)
       group by lesson_id) f on f.lesson_id = s.lesson_id
     where s.course_id = $1 and not s.vanished

@@ -10,13 +10,13 @@ BOOST_DESCRIBE_STRUCT(
 namespace {
 
 constexpr db::statement look_up_part{"access.lacks_devices", R"(
-    select exists (select from access.v_used_up d join catalog.lesson_media m on m.course_id = d.course_id
+    select exists (select from access.v_exhausted_activations d join catalog.lesson_media m on m.course_id = d.course_id
         join access.v_grants g on (g.user_id, g.course_id, g.lesson_id, g.subscription_code)
           = (d.user_id, m.course_id, m.lesson_id, d.subscription_code)
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
         and g.state = 'confirmed' and coalesce(d.boom_media = m.boom_media, true)) as lacks)"};
 
-constexpr db::statement select_external{"access.foreign_buyers", R"(
+constexpr db::statement select_external{"access.external_buyers", R"(
     select f.foreign_id, f.email, f.subscription_code, f.ends_at, f.left_alone, u.id as user_id,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       (select count(distinct m.lesson_id)::int from catalog.lesson_media m join catalog.courses c using (course_id)
@@ -28,13 +28,13 @@ constexpr db::statement select_external{"access.foreign_buyers", R"(
           where m.course_id = f.course_id
             and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code
           order by s.lesson_position limit 3) t), '') as lesson_titles
-    from access.v_foreign_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
+    from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
     where f.course_id = $1 and ($7::uuid is null or f.foreign_id = $7)
     order by u.id is null, lower(f.email), f.subscription_code offset $5 limit $6)"};
 
-constexpr db::statement count_external{"access.count_foreign_buyers", R"(
+constexpr db::statement count_external{"access.count_external_buyers", R"(
     select count(*)::int as n, count(u.id)::int as of_students, (count(*) filter (where f.left_alone))::int as left_alone
-    from access.v_foreign_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
+    from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
     where f.course_id = $1)"};
 
 } // namespace

@@ -37,7 +37,7 @@ constexpr db::statement select_names{"accounts.select_names", R"(
     left join learning.v_structure s on s.course_id = m.course_id and s.lesson_id = m.lesson_id order by m.nth)"};
 
 constexpr db::statement select_events{"accounts.select_events", R"(
-    select event_id, type, course_id, lesson_id, stepik_user_id, user_id from accounts.feed
+    select event_id, type, course_id, lesson_id, stepik_user_id, user_id from accounts.event_log
     where event_id = any ($1::uuid[]))"};
 
 constexpr db::statement insert_redrive{"accounts.insert_redrive", R"(

@@ -92,7 +92,7 @@ constexpr db::statement select_rows{"accounts.rows_of_import", R"(
       and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
       and case when r.line is not null then accounts.creator_has_access(u) end
     cross join lateral (select case when u.id is null then '' when u.stepik_user_id is not null then 'linked'
-      else coalesce((select f.outcome from accounts.stepik_finds f
+      else coalesce((select f.outcome from accounts.stepik_matches f
           where f.user_id = u.id and f.outcome <> 'linked' and f.found_at >= u.changed_at),
         (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.changed_at) then 'several'
             when bool_or(l.outcome = 'unclear' and l.looked_up_at >= u.changed_at) then 'unclear'

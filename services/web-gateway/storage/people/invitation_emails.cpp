@@ -17,7 +17,7 @@ namespace {
 constexpr db::statement insert_invitation_emails{"accounts.insert_invitation_emails", R"(
     with courses as (select $4::bigint as course_id where $4 is not null
       union select course_id from accounts.user_roles where $4 is null and user_id = $2 and role = 'author')
-    insert into accounts.invitation_letters (invited_id, host_id, import_id, course_id, senders)
+    insert into accounts.invitation_emails (invited_id, host_id, import_id, course_id, senders)
     select id, $2, $3, (select min(course_id) from courses having count(*) = 1),
       array(select 'user/' || $2::uuid union select 'course/' || course_id from courses
         union select 'user/' || user_id from accounts.user_roles join courses using (course_id) where role = 'author')
@@ -25,26 +25,26 @@ constexpr db::statement insert_invitation_emails{"accounts.insert_invitation_ema
     on conflict (invited_id) do update set import_id = excluded.import_id)"};
 
 constexpr db::statement count_waiting_invitations{"accounts.count_waiting_invitations",
-    "select count(*) as n from accounts.invitation_letters where host_id = $1 and sent_at is null"};
+    "select count(*) as n from accounts.invitation_emails where host_id = $1 and sent_at is null"};
 
 constexpr db::statement select_awaited_guest{"accounts.awaited_guest",
     "select course_id from accounts.v_pending_invitations where invitation_id = $1"};
 
 constexpr db::statement count_invitations_of_import{"accounts.invitations_of_import", R"(
     select count(sent_at) as sent, count(*) - count(sent_at) as waiting
-    from accounts.invitation_letters where import_id = $1)"};
+    from accounts.invitation_emails where import_id = $1)"};
 
 // One gateway at a time counts and sends.
 constexpr db::statement lock_invitation_emails{"accounts.lock_invitation_emails", R"(
-    select from (select from accounts.invitation_letters where sent_at is null limit 1) waiting
-    where pg_try_advisory_xact_lock(hashtextextended('accounts.invitation_letters', 0)))"};
+    select from (select from accounts.invitation_emails where sent_at is null limit 1) waiting
+    where pg_try_advisory_xact_lock(hashtextextended('accounts.invitation_emails', 0)))"};
 
 // A guest goes before the rest of an import.
 constexpr db::statement take_invitation_email{"accounts.take_invitation_email", R"(
     with taken as (
-      update accounts.invitation_letters set sent_at = now() where invited_id = (
-        select invited_id from accounts.invitation_letters where sent_at is null and not senders && array(
-          select sender from accounts.invitation_letters, unnest(senders) sender
+      update accounts.invitation_emails set sent_at = now() where invited_id = (
+        select invited_id from accounts.invitation_emails where sent_at is null and not senders && array(
+          select sender from accounts.invitation_emails, unnest(senders) sender
           where sent_at > now() - interval '1 day' group by sender having count(*) >= $1::int)
         order by import_id is not null, asked_at, invited_id limit 1)
       returning *)
@@ -57,14 +57,14 @@ constexpr db::statement take_invitation_email{"accounts.take_invitation_email", 
     left join accounts.users u on u.id = l.invited_id and u.deleted_at is null and not accounts.has_signed_in(u.id))"};
 
 constexpr db::statement admit_invitation_email{"accounts.admit_invitation_email", R"(
-    update accounts.invitation_letters l set address_hmac = $3 where token = $1 and $2::text not like '%.invalid'
-      and not exists (select from accounts.invitation_letters o where o.address_hmac = $3 and o.senders && l.senders
+    update accounts.invitation_emails l set address_hmac = $3 where token = $1 and $2::text not like '%.invalid'
+      and not exists (select from accounts.invitation_emails o where o.address_hmac = $3 and o.senders && l.senders
         and (o.is_refused or o.course_id is not distinct from l.course_id))
-      and not exists (select from accounts.users u join accounts.refused_senders r on r.user_id = u.id
+      and not exists (select from accounts.users u join accounts.blocked_senders r on r.user_id = u.id
         where lower(u.email) = $2 and r.sender = any (l.senders)))"};
 
 constexpr db::statement delete_invitation_emails{"accounts.delete_invitation_emails", R"(
-    delete from accounts.invitation_letters where invited_id in (select invited_id from accounts.invitation_letters
+    delete from accounts.invitation_emails where invited_id in (select invited_id from accounts.invitation_emails
       where sent_at < now() - interval '365 days' and not is_refused limit $1))"};
 
 void require_queue_capacity(db::transaction& tx, const base::uuid& host_id)

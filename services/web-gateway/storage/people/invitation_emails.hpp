@@ -1,4 +1,4 @@
-// accounts.invitation_letters: emails that staff have asked for, to imported students and guests who have not signed
+// accounts.invitation_emails: emails that staff have asked for, to imported students and guests who have not signed
 // in yet.
 //
 // The request is only recorded. A timer decides later whether an email goes out, and counts the email as sent either

@@ -21,7 +21,7 @@ constexpr db::statement select_found{"accounts.found_on_stepik", R"(
     for update of u)"};
 
 constexpr db::statement upsert_match{"accounts.upsert_match", R"(
-    insert into accounts.stepik_finds (user_id, course_id, stepik_user_id, outcome) values ($1, $2, $3, $4)
+    insert into accounts.stepik_matches (user_id, course_id, stepik_user_id, outcome) values ($1, $2, $3, $4)
     on conflict (user_id) do update set course_id = excluded.course_id, stepik_user_id = excluded.stepik_user_id,
       outcome = excluded.outcome, found_at = now())"};
 

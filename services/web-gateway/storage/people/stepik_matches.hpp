@@ -1,6 +1,6 @@
 // Links accounts to the students that stepik-sync found on Stepik by email.
 //
-// The state of an account: if users.stepik_user_id is set, it is linked. Otherwise stepik_finds says why a match was
+// The state of an account: if users.stepik_user_id is set, it is linked. Otherwise stepik_matches says why a match was
 // not linked. Otherwise learning.v_email_lookups says when the email was last looked up, and that it matched nobody,
 // several people, or not exactly. An account in neither has not been looked up yet.
 #pragma once
@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 
 // Links the account to the student who was found, with an audit row and an event, or stores why not. An existing link
-// is never changed, on either side. Idempotent. Returns stepik_finds.outcome. Returns empty and stores nothing if the
+// is never changed, on either side. Idempotent. Returns stepik_matches.outcome. Returns empty and stores nothing if the
 // account is already linked, or was changed or deleted since its email was read. Returns "unwritten" and does nothing
 // if learning.v_email_lookups has no such match: an event alone links nobody.
 std::string apply_stepik_match(db::transaction& tx, const events::stepik_account_found& found);

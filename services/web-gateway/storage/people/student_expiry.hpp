@@ -1,4 +1,4 @@
-// accounts.student_ends: the access expiry that staff set for one student in one course. courses::end_of_access() says
+// accounts.student_expiries: the access expiry that staff set for one student in one course. courses::end_of_access() says
 // how it relates to the course's end and to what the student has bought.
 #pragma once
 

@@ -17,7 +17,7 @@ BOOST_DESCRIBE_STRUCT(stuck_student, (),
 
 namespace {
 
-// accounts.people_in_need is at most a minute old. c: the course in which the student is stuck, or else was seen last.
+// accounts.at_risk_students is at most a minute old. c: the course in which the student is stuck, or else was seen last.
 constexpr db::statement select_people{"accounts.list_people", R"(
     select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
       s.lesson_title, s.steps_passed, s.steps_total
@@ -30,7 +30,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
         and ($7::uuid[] is null or u.id = any ($7))
       order by u.id desc limit $8) u
     left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed,
-        exists (select from accounts.people_in_need n where n.need = 'stuck' and n.course_id = e.course_id
+        exists (select from accounts.at_risk_students n where n.need = 'stuck' and n.course_id = e.course_id
           and n.stepik_user_id = e.stepik_user_id offset 0) as is_stuck
       from accounts.v_course_students e where e.course_id = any ($2) and e.user_id = u.id and not e.is_teacher
       order by is_stuck desc, e.last_viewed desc nulls last, e.is_enrolled desc, e.course_id limit 1) c on true
@@ -52,7 +52,7 @@ constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_
 constexpr db::statement select_without_account{"learning.people_without_account", R"(
     select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
     from (select distinct on (e.stepik_user_id) e.stepik_user_id, e.course_id, e.last_viewed
-      from accounts.people_in_need p
+      from accounts.at_risk_students p
       join learning.v_enrolments e on e.course_id = p.course_id and e.stepik_user_id = p.stepik_user_id
       where p.need = 'no_account' and p.course_id = any ($1::bigint[]) and ($2::bigint is null or p.stepik_user_id > $2)
         and not exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id
@@ -62,17 +62,17 @@ constexpr db::statement select_without_account{"learning.people_without_account"
     order by c.stepik_user_id)"};
 
 constexpr db::statement select_counts{"accounts.count_people", R"(
-    select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.people_in_need
+    select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
         where need = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
-      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.people_in_need
+      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
         where need = 'no_account' and course_id = any ($2) limit $1) x) as without_account,
-      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.people_in_need p
+      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students p
         where need = 'away' and course_id = any ($2) and not exists (select from learning.v_enrolments e
           where e.course_id = any ($2) and e.stepik_user_id = p.stepik_user_id and e.left_at is null and not e.is_teacher
             and e.last_viewed >= now() - interval '14 days') limit $1) x) as away)"};
 
 constexpr db::statement select_stuck{"accounts.stuck_students", R"(
-    with stuck as materialized (select p.course_id, p.stepik_user_id, p.last_viewed from accounts.people_in_need p
+    with stuck as materialized (select p.course_id, p.stepik_user_id, p.last_viewed from accounts.at_risk_students p
       where p.need = 'stuck' and p.course_id = any ($2::bigint[]))
     select (select count(distinct stepik_user_id)::int from stuck) as people, u.id, u.email,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, s.course_id, s.last_viewed,
@@ -83,7 +83,7 @@ constexpr db::statement select_stuck{"accounts.stuck_students", R"(
     order by s.last_viewed desc, u.id)"};
 
 constexpr db::statement lock_segments{"accounts.lock_segments",
-    "select pg_try_advisory_xact_lock(hashtextextended('people_in_need', $1::bigint)) as is_mine"};
+    "select pg_try_advisory_xact_lock(hashtextextended('at_risk_students', $1::bigint)) as is_mine"};
 
 // Classifies the next $3 students after the ID $2, and returns the last ID, or null at the end of the course. Reads
 // only as much of each student's progress as decides the case; OFFSET keeps these lookups by student.
@@ -108,14 +108,14 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
       left join catalog.courses c on c.course_id = $1
-      left join accounts.student_ends own on own.user_id = u.id and own.course_id = $1
+      left join accounts.student_expiries own on own.user_id = u.id and own.course_id = $1
       where e.left_at is null and not e.is_teacher),
     gone as (
-      delete from accounts.people_in_need where course_id = $1 and stepik_user_id > $2
+      delete from accounts.at_risk_students where course_id = $1 and stepik_user_id > $2
         and coalesce(stepik_user_id <= (select last_id from batch_end), true)
         and (need, stepik_user_id) not in (select need, stepik_user_id from found where need is not null)),
     noted as (
-      insert into accounts.people_in_need as n (need, course_id, stepik_user_id, last_viewed)
+      insert into accounts.at_risk_students as n (need, course_id, stepik_user_id, last_viewed)
       select need, $1, stepik_user_id, last_viewed from found where need is not null
       on conflict (need, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
         where n.last_viewed is distinct from excluded.last_viewed)

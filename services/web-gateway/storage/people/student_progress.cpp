@@ -27,7 +27,7 @@ constexpr db::statement select_course_progress{"accounts.progress_of_people", R"
         or exists (select from accounts.v_course_students t
           where t.user_id = p.user_id and t.course_id = c.course_id and t.has_accepted)) c on true
     cross join accounts.course_progress(c.course_id, p.user_id, c.stepik_user_id) s
-    left join accounts.student_ends own on own.user_id = p.user_id and own.course_id = c.course_id
+    left join accounts.student_expiries own on own.user_id = p.user_id and own.course_id = c.course_id
     order by p.nth, c.course_id)"};
 
 } // namespace

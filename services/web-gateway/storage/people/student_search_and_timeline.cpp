@@ -52,7 +52,7 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
     (select recorded_at as at, false as by_somebody, f.seq as id, type as what, '' as who,
         coalesce(event->'data'->>'reason', '') as why, f.course_id, f.lesson_id,
         coalesce(s.lesson_title, '') as lesson_title, 1 as lessons, null::timestamptz as access_until
-      from accounts.feed f left join learning.v_structure s on s.course_id = f.course_id
+      from accounts.event_log f left join learning.v_structure s on s.course_id = f.course_id
         and s.lesson_id = f.lesson_id
       where (f.user_id = $3 or f.stepik_user_id = $4::bigint)
         and ($1::boolean or (f.course_id is null and $10::boolean) or f.course_id = any ($2::bigint[]))

@@ -17,7 +17,7 @@ const std::vector<std::string> ignored_event_types{
 // older than ten minutes counts as out of date without a check.
 constexpr db::statement select_facts{"accounts.facts_of_reader", R"(
     select u.stepik_user_id, its.courses,
-      r.age > 600 or r.age > 0 and exists (select from accounts.feed f
+      r.age > 600 or r.age > 0 and exists (select from accounts.event_log f
         where (f.user_id = r.user_id or f.stepik_user_id = u.stepik_user_id
             or f.course_id = any (its.courses) and f.stepik_user_id is null and f.user_id is null)
           and f.recorded_at > now() - make_interval(secs => r.age + 5) and f.type <> all ($3::text[])
@@ -35,8 +35,8 @@ constexpr db::statement select_ended{"accounts.ended_sessions", R"(
       where s.session_id = asked.session_id and s.expires_at > now()))"};
 
 constexpr db::statement upsert_online_students{"accounts.upsert_online_students", R"(
-    with gone as (delete from accounts.lookers where until < now() - interval '1 minute' and gateway <> $1)
-    insert into accounts.lookers values ($1, $2, now() + interval '15 seconds')
+    with gone as (delete from accounts.online_students where until < now() - interval '1 minute' and gateway <> $1)
+    insert into accounts.online_students values ($1, $2, now() + interval '15 seconds')
     on conflict (gateway) do update set stepik_user_ids = excluded.stepik_user_ids, until = excluded.until)"};
 
 } // namespace

@@ -39,7 +39,7 @@ constexpr db::statement update_lookup_request{
     "accounts.update_lookup_request", "update accounts.play_links set look_request = $2 where link_id = $1"};
 
 constexpr db::statement upsert_watched{"accounts.upsert_watched",
-    "insert into accounts.watched as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
+    "insert into accounts.lesson_views as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
     " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), plays = w.plays + 1"};
 
 constexpr db::statement purge_old{"accounts.purge_play_links",

@@ -14,7 +14,7 @@ constexpr db::statement select_players{"accounts.select_players", R"(
     select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.played as counted,
       extract(epoch from now() - l.used_at)::int as lasts, coalesce(w.played, 0) as played,
       coalesce(w.position, 0) as position, w.ended_at is not null as to_the_end
-    from accounts.play_links l left join accounts.watching w on w.user_id = l.user_id and w.course_id = l.course_id
+    from accounts.play_links l left join accounts.playback_positions w on w.user_id = l.user_id and w.course_id = l.course_id
       and w.lesson_id = l.lesson_id and w.part = l.part
     where l.id_hash = any($1::bytea[]) and l.used_at is not null order by l.link_id for update of l)"};
 
@@ -24,7 +24,7 @@ constexpr db::statement update_players{"accounts.update_players", R"(
 
 // Adds the increment of `played`, because another device may be playing the same part.
 constexpr db::statement upsert_watching{"accounts.upsert_watching", R"(
-    insert into accounts.watching as w (user_id, course_id, lesson_id, part, position, played, ended_at)
+    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played, ended_at)
     select user_id, course_id, lesson_id, part, position, played, case when to_the_end then now() end
     from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
       as t (user_id, course_id, lesson_id, part, position, played, to_the_end)

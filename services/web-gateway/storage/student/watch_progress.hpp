@@ -1,4 +1,4 @@
-// accounts.watching: how far each student has watched the parts of a lesson.
+// accounts.playback_positions: how far each student has watched the parts of a lesson.
 #pragma once
 
 #include "domain/student/watch_history.hpp"

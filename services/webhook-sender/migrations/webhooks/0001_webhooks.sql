@@ -22,12 +22,12 @@ create table webhooks (
 create index webhooks_by_user on webhooks (user_id);
 
 -- How far the event log has been turned into deliveries. Begins with what happens from now on.
-create table place_in_log (
+create table event_log_cursor (
     is_the_one boolean primary key default true check (is_the_one),
     xid xid8 not null,
     seq bigint not null
 );
-insert into place_in_log (xid, seq) values (pg_snapshot_xmin(pg_current_snapshot()), 0);
+insert into event_log_cursor (xid, seq) values (pg_snapshot_xmin(pg_current_snapshot()), 0);
 
 create table deliveries (
     delivery_id bigint generated always as identity primary key, -- in the order of the event log

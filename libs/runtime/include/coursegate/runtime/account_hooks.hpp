@@ -4,7 +4,7 @@
 //   runtime::register_account_hooks(daemon, {.merge = reassign_orders, .erase = anonymize_buyer});
 //
 // slice.json needs the queue `<service>.accounts`, bound to `account_linked.v1`, and reads
-// `accounts.v_ended_accounts`.
+// `accounts.v_closed_accounts`.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

@@ -1,4 +1,4 @@
-// Course titles for staff pages. The daemon's slice.json must list catalog.v_course_heads under `reads`.
+// Course titles for staff pages. The daemon's slice.json must list catalog.v_course_titles under `reads`.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -1,4 +1,4 @@
-// The kinds of faults that slices declare for their rows in accounts.v_faults. libs/faults reads both; its
+// The kinds of faults that slices declare for their rows in accounts.v_problems. libs/faults reads both; its
 // README has the columns and the members.
 #pragma once
 

@@ -85,21 +85,21 @@ constexpr db::statement update_gift_claimed{"telegram.claim_gift_transaction", R
     returning c.purchase_id, (was.state, was.stars) <> (c.state, c.stars) as is_news)"};
 
 constexpr db::statement insert_stray_gift{"telegram.insert_stray_gift", R"(
-    insert into stray_gifts (bot_id, transaction_id, chat_id, gift_id, stars) select $1, $2, $3, $4, $5
+    insert into unmatched_gifts (bot_id, transaction_id, chat_id, gift_id, stars) select $1, $2, $3, $4, $5
     where not exists (select from gift_calls where bot_id = $1 and transaction_id = $2) on conflict do nothing)"};
 
 constexpr db::statement update_gift_paid_before{"telegram.claim_stray_gift", R"(
     with stray as (
-      delete from stray_gifts where bot_id = $2 and transaction_id = (
-        select min(s.transaction_id) from stray_gifts s join gift_calls c using (gift_id)
+      delete from unmatched_gifts where bot_id = $2 and transaction_id = (
+        select min(s.transaction_id) from unmatched_gifts s join gift_calls c using (gift_id)
         where s.bot_id = $2 and s.chat_id = $3 and c.purchase_id = $1 and c.state = 'waiting')
       returning transaction_id, stars)
     update gift_calls set state = 'done', detail = '', message = '', bot_id = $2, asked_at = now(), settled_at = now(),
       transaction_id = stray.transaction_id, stars = stray.stars
     from stray where purchase_id = $1 returning purchase_id)"};
 
-constexpr db::statement delete_stray_gifts{
-    "telegram.delete_stray_gifts", "delete from stray_gifts where found_at < now() - interval '30 days'"};
+constexpr db::statement delete_unmatched_gifts{
+    "telegram.delete_unmatched_gifts", "delete from unmatched_gifts where found_at < now() - interval '30 days'"};
 
 // Telegram's inner payment form can be paid for ten minutes.
 constexpr db::statement update_gifts_absent{"telegram.settle_absent_gifts", R"(
@@ -230,7 +230,7 @@ std::vector<std::string> bots_with_unconfirmed_gifts(db::transaction& tx, std::c
 void expire_unconfirmed_gifts(db::transaction& tx)
 {
     tx.exec(update_gifts_not_awaited);
-    tx.exec(delete_stray_gifts);
+    tx.exec(delete_unmatched_gifts);
 }
 
 } // namespace coursegate::telegram_bot

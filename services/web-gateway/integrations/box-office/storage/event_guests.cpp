@@ -41,10 +41,10 @@ constexpr db::statement select_account_of_host{
 
 // The new account must not be a way around a block that the address's owner has set.
 constexpr db::statement copy_guest_blocks{"accounts.copy_blocks_to_guest", R"(
-    insert into accounts.refused_senders (user_id, sender)
+    insert into accounts.blocked_senders (user_id, sender)
     select $1, sender from (
-      select r.sender from accounts.users u join accounts.refused_senders r on r.user_id = u.id where lower(u.email) = lower($2)
-      union select unnest(senders) from accounts.invitation_letters where address_hmac = $3 and is_refused) blocks
+      select r.sender from accounts.users u join accounts.blocked_senders r on r.user_id = u.id where lower(u.email) = lower($2)
+      union select unnest(senders) from accounts.invitation_emails where address_hmac = $3 and is_refused) blocks
     where sender in (select 'course/' || $4::bigint
       union select 'user/' || user_id from accounts.user_roles where role = 'author' and course_id = $4)
     on conflict do nothing)"};
